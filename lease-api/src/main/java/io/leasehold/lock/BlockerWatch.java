@@ -1,5 +1,7 @@
 package io.leasehold.lock;
 
+import io.leasehold.internal.queue.Blockers;
+import io.leasehold.internal.queue.Ticket;
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseProvider;
 import io.leasehold.Subscription;

@@ -1,5 +1,8 @@
 package io.leasehold.lock;
 
+import io.leasehold.internal.queue.QueueLayout;
+import io.leasehold.internal.queue.SlotTurns;
+import static io.leasehold.internal.queue.QueueLayout.SLOTS;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 import static java.util.stream.Collectors.toSet;
 
@@ -83,9 +86,6 @@ public final class LeaseSemaphore {
   /** With this many tickets, a newcomer queues even if all that it has seen are later ones. */
   private static final int TICKETS_LISTED = 10;
 
-  private static final String WATCHED = "/permits";
-  private static final String PERMITS = WATCHED + "/";
-  private static final String TICKETS = WATCHED + "#";
 
   private final Contender contender;
   private final LeaseInspector inspector;
@@ -98,14 +98,13 @@ public final class LeaseSemaphore {
       throw new InvalidLeaseArgumentException(
           "permits", "must be from 1 to " + PERMITS_MAX + ", but is " + permits);
     }
-    contender.requireRoomInName((PERMITS + (PERMITS_MAX - 1)).length());
+    contender.requireRoomInName((SLOTS + (PERMITS_MAX - 1)).length());
     this.contender = contender;
     this.inspector = contender.inspectorFor("LeaseSemaphore");
     this.name = contender.settings().name();
     this.permits = permits;
     this.queue =
-        new TicketQueue(
-            contender, name + TICKETS, name + WATCHED, () -> new SlotTurns(name + PERMITS));
+        new TicketQueue(contender, QueueLayout.ofSemaphore(name));
   }
 
   /**
@@ -159,7 +158,7 @@ public final class LeaseSemaphore {
     return Acquisition.start(
         contender,
         "A permit of " + Quoted.text(name),
-        holds -> holds.startingWith(name + PERMITS),
+        holds -> holds.startingWith(name + SLOTS),
         maxWait,
         call ->
             call.waits()
@@ -176,7 +175,7 @@ public final class LeaseSemaphore {
     }
     // A caller on a stalled replica must not hold a slot while its listing times out.
     return inspector
-        .listPrefix(name + TICKETS, "", 1)
+        .listPrefix(queue.prefix(), "", 1)
         .thenCompose(tickets -> tickets.isEmpty() ? tryAnySlot(call) : waitInQueue(call));
   }
 
@@ -194,7 +193,7 @@ public final class LeaseSemaphore {
     Lease lease = call.lease(nameOf(slot));
     AcquireAndList.Calls calls =
         AcquireAndList.of(inspector)
-            .start(lease, Duration.ZERO, name + TICKETS, "", TICKETS_LISTED);
+            .start(lease, Duration.ZERO, queue.prefix(), "", TICKETS_LISTED);
     return call.track(
             lease, calls.granted().exceptionallyCompose(e -> failedFuture(definite(call, e))))
         .thenCompose(_ -> calls.listing().get())
@@ -226,7 +225,7 @@ public final class LeaseSemaphore {
    */
   private CompletionStage<Permit> tryFreeSlot(Acquisition<Permit> call, List<Integer> candidates) {
     return inspector
-        .listPrefix(name + WATCHED, "", PERMITS_MAX + permits)
+        .listPrefix(queue.layout().watched(), "", PERMITS_MAX + permits)
         .thenCompose(leases -> {
           Set<String> held = leases.stream().map(LeaseStatus::name).collect(toSet());
           List<Integer> free = new ArrayList<>(candidates);
@@ -279,6 +278,6 @@ public final class LeaseSemaphore {
   }
 
   private String nameOf(int slot) {
-    return name + PERMITS + slot;
+    return name + SLOTS + slot;
   }
 }

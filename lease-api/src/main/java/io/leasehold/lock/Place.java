@@ -1,5 +1,9 @@
 package io.leasehold.lock;
 
+import io.leasehold.internal.queue.Blockers;
+import io.leasehold.internal.queue.Ticket;
+import io.leasehold.internal.queue.Turns;
+import io.leasehold.internal.queue.QueueView;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.leasehold.LeaseDeniedException;
@@ -53,8 +57,7 @@ record Place(
     QueueWatch watch =
         QueueWatch.join(
             contender.provider(),
-            queue.watched(),
-            () -> new QueueView(queue.prefix(), queue.turns().get()),
+            queue.layout().watched(), queue.layout()::newView,
             user);
     CompletableFuture<Void> over = held.copy();
     Runnable next = watch.view().register(number, new Following(over, ended));
@@ -86,7 +89,7 @@ record Place(
    * together, and as followers each would receive the events of all the others.
    */
   private CompletionStage<?> wake(Ticket own, Ticket ended) {
-    Turns turns = queue.turns().get();
+    Turns turns = queue.layout().turns().get();
     Optional<String> conflicting = turns.conflictingRequests(own);
     if (conflicting.isEmpty()) {
       follow(ended);

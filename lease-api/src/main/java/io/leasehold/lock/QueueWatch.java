@@ -1,5 +1,6 @@
 package io.leasehold.lock;
 
+import io.leasehold.internal.queue.QueueView;
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;

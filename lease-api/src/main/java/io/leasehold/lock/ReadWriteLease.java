@@ -1,5 +1,8 @@
 package io.leasehold.lock;
 
+import io.leasehold.internal.queue.QueueLayout;
+import io.leasehold.internal.queue.AccessTurns;
+import static io.leasehold.internal.queue.QueueLayout.WRITER;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.leasehold.InvalidLeaseArgumentException;
@@ -80,9 +83,7 @@ public final class ReadWriteLease {
 
   private static final int WRITERS_LISTED = 10;
 
-  private static final String WRITER = "/writer";
   private static final String READERS = "/readers/";
-  private static final String TICKETS = WRITER + "#";
 
   /**
    * A marker that replaces the last hexadecimal digit in the owner of the writer's lease. It shows
@@ -101,7 +102,7 @@ public final class ReadWriteLease {
     this.contender = contender;
     this.inspector = contender.inspectorFor("ReadWriteLease");
     this.name = contender.settings().name();
-    this.queue = new TicketQueue(contender, name + TICKETS, name + TICKETS, AccessTurns::new);
+    this.queue = new TicketQueue(contender, QueueLayout.ofReadWrite(name));
   }
 
   /**
@@ -217,7 +218,7 @@ public final class ReadWriteLease {
   }
 
   private boolean isWritersTicketBefore(LeaseStatus lease, long token) {
-    return lease.name().startsWith(name + TICKETS + AccessTurns.WRITE)
+    return lease.name().startsWith(queue.prefix() + AccessTurns.WRITE)
         && lease.fencingToken() < token;
   }
 
@@ -352,7 +353,7 @@ public final class ReadWriteLease {
           : awaitReaders(call, writer, "", page);
     }
     return inspector
-        .listPrefix(name + TICKETS, "", PAGE_SIZE)
+        .listPrefix(queue.prefix(), "", PAGE_SIZE)
         .thenCompose(tickets ->
             hasEarlierTicket(tickets, writer)
                 ? writeInTurn(call, writer)

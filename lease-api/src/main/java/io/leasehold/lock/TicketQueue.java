@@ -1,5 +1,7 @@
 package io.leasehold.lock;
 
+import io.leasehold.internal.queue.QueueLayout;
+import io.leasehold.internal.queue.Turns;
 import io.leasehold.Lease;
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseStatus;
@@ -14,11 +16,8 @@ import java.util.function.Supplier;
 /**
  * A FIFO queue from which several waiters can proceed at once. Each waiter holds a lease with a
  * unique name, its ticket, and the tickets' fencing tokens give the order. Thread-safe.
- *
- * @param prefix the start of the tickets' names, which are a stored format
- * @param watched the start of all names that the {@link Turns} need, including the tickets
  */
-record TicketQueue(Contender contender, String prefix, String watched, Supplier<Turns> turns) {
+record TicketQueue(Contender contender, QueueLayout layout) {
 
   /**
    * A call's right to request a lease, which lasts while the ticket is held.
@@ -27,14 +26,19 @@ record TicketQueue(Contender contender, String prefix, String watched, Supplier<
    */
   record Turn(int slot, BooleanSupplier lasts) {}
 
+  /** Returns the start of the tickets' names. */
+  String prefix() {
+    return layout.prefix();
+  }
+
   /** Returns true if this provider knows, without a request, that a newcomer has to queue. */
   boolean divertsNewcomers() {
-    QueueWatch watch = QueueWatch.find(contender.provider(), watched);
+    QueueWatch watch = QueueWatch.find(contender.provider(), layout.watched());
     return watch != null && watch.view().divertsNewcomers();
   }
 
   boolean isTicket(LeaseStatus lease) {
-    return lease.name().startsWith(prefix);
+    return lease.name().startsWith(prefix());
   }
 
   /**
@@ -50,7 +54,7 @@ record TicketQueue(Contender contender, String prefix, String watched, Supplier<
     // From its turn on, the call requests a lease, and the provider counts any further wait.
     CompletableFuture<Boolean> served = new CompletableFuture<>();
     var unusedGivingUp = left.thenRun(() -> served.complete(false));
-    WaitMeters.of(call.ticket(name)).countAsWaiter(prefix, served);
+    WaitMeters.of(call.ticket(name)).countAsWaiter(prefix(), served);
     Consumer<Turn> endWait = _ -> served.complete(true);
     takeTicket(call, name, endWait.andThen(onTurn), left, true);
     return () -> left.complete(null);
@@ -94,7 +98,7 @@ record TicketQueue(Contender contender, String prefix, String watched, Supplier<
    */
   private String newName(String request) {
     int room =
-        LeaseLimits.NAME_BYTES_MAX - (prefix + request).getBytes(StandardCharsets.UTF_8).length;
-    return prefix + request + contender.newId().substring(0, Math.min(room, Contender.ID_LENGTH));
+        LeaseLimits.NAME_BYTES_MAX - (prefix() + request).getBytes(StandardCharsets.UTF_8).length;
+    return prefix() + request + contender.newId().substring(0, Math.min(room, Contender.ID_LENGTH));
   }
 }

@@ -5,6 +5,10 @@ import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseStatus;
 import io.leasehold.Subscription;
+import io.leasehold.internal.queue.AccessTurns;
+import io.leasehold.internal.queue.Blockers;
+import io.leasehold.internal.queue.QueueLayout;
+import io.leasehold.internal.queue.Ticket;
 import io.leasehold.testing.ForwardingProvider;
 import java.util.Collections;
 import java.util.List;
@@ -50,7 +54,7 @@ final class CountingProvider extends ForwardingProvider implements LeaseInspecto
             new SplittableRandom(1));
     var _ =
         BlockerWatch.tryStart(
-            new TicketQueue(contender, SILENT, SILENT, AccessTurns::new),
+            new TicketQueue(contender, new QueueLayout(SILENT, SILENT, AccessTurns::new)),
             new Blockers(
                 Collections.nCopies(BlockerWatch.WATCHES_MAX, new Ticket(1, "", "")),
                 BlockerWatch.WATCHES_MAX));

@@ -1,5 +1,6 @@
 package io.leasehold.lock;
 
+import io.leasehold.internal.queue.QueueView;
 import static io.leasehold.lock.RecipeFixture.FOREVER;
 import static io.leasehold.lock.RecipeFixture.TTL;
 import static io.leasehold.lock.RecipeFixture.failure;

@@ -85,7 +85,7 @@ enum RecipeFault {
   SEMAPHORE_BYPASSES_THE_QUEUE(
       List.of(contract(111)),
       patch("lock/LeaseSemaphore", "precedesAll(lease, tickets)", "true"),
-      patch("lock/SlotTurns", "!byOwner.isEmpty()", "false"),
+      patch("internal/queue/SlotTurns", "!byOwner.isEmpty()", "false"),
       patch("lock/LeaseSemaphore", "contender.nextInt(permits)", "permits - 1")),
 
   WRITER_IGNORES_THE_READERS(
@@ -106,12 +106,12 @@ enum RecipeFault {
 
   READER_OVERTAKES_A_QUEUED_WRITER(
       List.of(contract(113)),
-      patch("lock/AccessTurns", "conflicting.lower(first) != null", "false")),
+      patch("internal/queue/AccessTurns", "conflicting.lower(first) != null", "false")),
 
   WAITER_MISSES_THE_END_OF_THE_INITIAL_STATE(
       List.of(simulation(SEMAPHORE, Rule.LIVENESS)),
       patch("lock/Place", "String marker =", "if (true) return; String marker ="),
-      patch("lock/QueueView", "LeaseEvent::fencingToken", "event -> 0")),
+      patch("internal/queue/QueueView", "LeaseEvent::fencingToken", "event -> 0")),
 
   NAMES_NOT_SORTED(
       List.of(contract(114), simulation(ACQUIRE_ALL, Rule.LIVENESS)),

@@ -1,4 +1,4 @@
-package io.leasehold.lock;
+package io.leasehold.internal.queue;
 
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * without competing. A ticket whose slot goes to another caller keeps its place and gets the next
  * free slot.
  */
-final class SlotTurns implements Turns {
+public final class SlotTurns implements Turns {
 
   private static final Pattern REQUEST = Pattern.compile("[0-9a-f]{3,}");
   private static final Pattern NUMBER = Pattern.compile("0|[1-9][0-9]{0,2}");
@@ -45,7 +45,7 @@ final class SlotTurns implements Turns {
    * Encodes a caller's highest slot as two hexadecimal digits for its ticket's name, since callers
    * may use different permit counts.
    */
-  static String request(int permits) {
+  public static String request(int permits) {
     return HexFormat.of().toHexDigits(permits - 1L, 2);
   }
 

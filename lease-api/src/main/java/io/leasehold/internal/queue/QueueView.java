@@ -1,4 +1,4 @@
-package io.leasehold.lock;
+package io.leasehold.internal.queue;
 
 import io.leasehold.LeaseEvent;
 import java.util.ArrayList;
@@ -12,16 +12,16 @@ import java.util.TreeMap;
  * The tickets of one queue as a watch has reported them, and the local waiters among them. Methods
  * return the resulting actions, which the caller runs without a lock. Thread-safe.
  */
-final class QueueView {
+public final class QueueView {
 
   /** The most tickets that may precede a waiter; equal to the limit of a lease's own queue. */
-  static final int AHEAD_MAX = 1_000;
+  public static final int AHEAD_MAX = 1_000;
 
   /** From this many tickets on, receiving all events costs more than reading the queue again. */
-  static final int LONG = 16;
+  public static final int LONG = 16;
 
   /** A local call with a ticket. */
-  interface Waiter {
+  public interface Waiter {
 
     /** Called, possibly repeatedly, when the ticket gets a {@linkplain Turns#turnOf turn}. */
     void proceed(int turn);
@@ -58,7 +58,7 @@ final class QueueView {
    */
   private final Map<String, LeaseEvent> revocations = new HashMap<>();
 
-  QueueView(String ticketPrefix, Turns turns) {
+  public QueueView(String ticketPrefix, Turns turns) {
     this.ticketPrefix = ticketPrefix;
     this.turns = turns;
   }
@@ -68,12 +68,12 @@ final class QueueView {
    * watch lags behind this provider's own tickets, so that a stalled replica does not fill the
    * queue with waiters that cannot see their turn.
    */
-  synchronized boolean divertsNewcomers() {
+  public synchronized boolean divertsNewcomers() {
     return newestLocal <= knownUpTo && turns.divertsNewcomers();
   }
 
   /** Adds a waiter. The watch may report its ticket before or after this call. */
-  synchronized Runnable register(long number, Waiter waiter) {
+  public synchronized Runnable register(long number, Waiter waiter) {
     waiters.put(number, waiter);
     newestLocal = Math.max(newestLocal, number);
     Ticket ticket = byNumber.get(number);
@@ -105,11 +105,11 @@ final class QueueView {
     return saves ? () -> waiter.sleep(own, blockers) : () -> {};
   }
 
-  synchronized boolean isLong() {
+  public synchronized boolean isLong() {
     return byNumber.size() >= LONG;
   }
 
-  synchronized void unregister(long number) {
+  public synchronized void unregister(long number) {
     waiters.remove(number);
   }
 
@@ -118,7 +118,7 @@ final class QueueView {
    * has had no event since, it counts as held again.
    */
   @SuppressWarnings("ReferenceEquality") // two revocations of one grant have equal events
-  synchronized List<Runnable> revocationChecked(LeaseEvent event, boolean stillHeld) {
+  public synchronized List<Runnable> revocationChecked(LeaseEvent event, boolean stillHeld) {
     return revocations.get(event.name()) == event
             && revocations.remove(event.name(), event)
             && stillHeld
@@ -133,7 +133,7 @@ final class QueueView {
         : List.of();
   }
 
-  synchronized List<Runnable> apply(LeaseEvent event) {
+  public synchronized List<Runnable> apply(LeaseEvent event) {
     update(event);
     long token = event.fencingToken();
     if (event.kind() != LeaseEvent.Kind.CURRENT) {
@@ -148,7 +148,7 @@ final class QueueView {
   }
 
   /** Applies an initial state that was read at one instant, and so needs no later change. */
-  synchronized List<Runnable> applyWholeState(List<LeaseEvent> state) {
+  public synchronized List<Runnable> applyWholeState(List<LeaseEvent> state) {
     state.forEach(this::update);
     return advanceTo(state.stream().mapToLong(LeaseEvent::fencingToken).max().orElse(0));
   }

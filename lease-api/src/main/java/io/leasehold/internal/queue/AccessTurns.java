@@ -1,4 +1,4 @@
-package io.leasehold.lock;
+package io.leasehold.internal.queue;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -13,15 +13,15 @@ import java.util.TreeSet;
  * A reader proceeds when no earlier writer has a ticket, and a writer when there is no earlier
  * ticket at all.
  */
-final class AccessTurns implements Turns {
+public final class AccessTurns implements Turns {
 
   /**
    * The prefixes of ticket ids: "e" for exclusive and "s" for shared. These letters make the
    * writers' tickets sort first in a listing.
    */
-  static final String WRITE = "e";
+  public static final String WRITE = "e";
 
-  static final String READ = "s";
+  public static final String READ = "s";
 
   private final NavigableSet<Long> all = new TreeSet<>();
   private final NavigableSet<Long> writers = new TreeSet<>();

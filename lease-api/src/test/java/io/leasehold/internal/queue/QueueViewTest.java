@@ -1,4 +1,4 @@
-package io.leasehold.lock;
+package io.leasehold.internal.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

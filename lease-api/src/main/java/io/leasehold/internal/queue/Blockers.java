@@ -1,4 +1,4 @@
-package io.leasehold.lock;
+package io.leasehold.internal.queue;
 
 import java.util.List;
 
@@ -9,9 +9,9 @@ import java.util.List;
  * @param tickets newest first
  * @param needed the waiter has no turn while any this many of the tickets are held
  */
-record Blockers(List<Ticket> tickets, int needed) {
+public record Blockers(List<Ticket> tickets, int needed) {
 
-  boolean suffice() {
+  public boolean suffice() {
     return tickets.size() >= needed;
   }
 }

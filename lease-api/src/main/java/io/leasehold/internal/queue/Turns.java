@@ -1,4 +1,4 @@
-package io.leasehold.lock;
+package io.leasehold.internal.queue;
 
 import java.util.Collection;
 import java.util.List;
@@ -6,10 +6,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which tickets of a {@link TicketQueue} may proceed. Every provider with waiters computes
+ * Decides which tickets of a queue may proceed. Every provider with waiters computes
  * this from the same events. Exclusion never depends on the result. Not thread-safe.
  */
-interface Turns {
+public interface Turns {
 
   /** The result of {@link #turnOf} for a ticket that has to wait. */
   int NONE = -1;
