@@ -100,6 +100,9 @@ public final class LeaseStateMachine extends BaseStateMachine {
     /** An entry of this size is about to be applied or skipped. On the apply thread. */
     void read(int bytes);
 
+    /** An entry that this leader received is about to be {@link #applied}. On the apply thread. */
+    default void proposedBy(ProposerTag member, EntryOutcome outcome) {}
+
     /** An entry has been applied. On the apply thread. */
     void applied(long index, EntryOutcome outcome);
 
@@ -335,8 +338,12 @@ public final class LeaseStateMachine extends BaseStateMachine {
     }
     applied = current.state();
     updateLastAppliedTermIndex(term, index);
+    RaftClientRequest request = transaction.getClientRequest();
+    if (request != null) {
+      listener.get().proposedBy(ProposerTag.of(request.getClientId()), outcome);
+    }
     listener.get().applied(index, outcome);
-    return response(transaction.getClientRequest(), outcome.replies());
+    return response(request, outcome.replies());
   }
 
   /**

@@ -46,7 +46,7 @@ public final class Proposer {
   private final Roster roster;
   private final BatchCodec batches;
   private final ForwardedProposals forwarded;
-  private final ClientId clientId = ClientId.randomId();
+  private final ClientId clientId;
   private final AtomicLong callIds = new AtomicLong();
   private final AttemptTargets targets;
 
@@ -59,6 +59,7 @@ public final class Proposer {
       ForwardedProposals forwarded) {
     this.forwarded = forwarded;
     this.node = node;
+    this.clientId = ProposerTag.of(node).newClientId();
     this.group = group;
     this.server = server;
     // A blocked leader cannot learn of its successor, so the other members must be asked.

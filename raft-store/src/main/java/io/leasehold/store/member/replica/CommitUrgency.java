@@ -3,6 +3,7 @@ package io.leasehold.store.member.replica;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Change;
 import io.leasehold.store.core.EntryOutcome;
+import io.leasehold.store.core.Holder;
 import io.leasehold.store.core.Reply;
 import java.util.function.Predicate;
 
@@ -30,17 +31,20 @@ enum CommitUrgency {
     return read || !outcome.events().isEmpty() ? SOON : NONE;
   }
 
-  /** Whether a member may be waiting for an urgent entry. A remote client may use any member. */
-  static boolean concerns(EntryOutcome outcome, String member, Predicate<String> isMember) {
+  /**
+   * Whether a member may be waiting for an urgent entry.
+   *
+   * @param usesMember whether a session may receive its events from that member
+   */
+  static boolean concerns(EntryOutcome outcome, Predicate<Holder> usesMember) {
     for (Change change : outcome.changes()) {
       if (change instanceof Change.PutSession put && put.session().newsLost()) {
         return true;
       }
-      if (change instanceof Change.PutNews put && !put.news().isEmpty()) {
-        String node = put.news().getFirst().holder().node();
-        if (node.equals(member) || !isMember.test(node)) {
-          return true;
-        }
+      if (change instanceof Change.PutNews put
+          && !put.news().isEmpty()
+          && usesMember.test(put.news().getFirst().holder())) {
+        return true;
       }
     }
     return mayBeRead(outcome);

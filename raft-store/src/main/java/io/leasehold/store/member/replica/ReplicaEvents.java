@@ -11,10 +11,12 @@ import io.leasehold.store.member.port.admission.Accounts;
 import io.leasehold.store.member.ratis.LeaseStateMachine;
 import io.leasehold.store.member.ratis.LocalServer;
 import io.leasehold.store.member.ratis.Proposer;
+import io.leasehold.store.member.ratis.ProposerTag;
 import io.leasehold.store.member.storage.PeerIdentity;
 import io.leasehold.store.member.storage.SnapshotSchedule;
 import io.leasehold.store.member.storage.table.TableReader;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -41,6 +43,7 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
   private final LeaderAnnouncer leader;
   private final GateOpener gate;
   private final Consumer<String> stop;
+  private final WaitingSessions waiting = new WaitingSessions();
 
   /**
    * @param stop stops the replica after a fatal error
@@ -105,6 +108,11 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
   }
 
   @Override
+  public void proposedBy(ProposerTag member, EntryOutcome outcome) {
+    waiting.proposedBy(member, outcome);
+  }
+
+  @Override
   public void applied(long index, EntryOutcome outcome) {
     expiry.applied(outcome.changes());
     expiryLog.applied(index, outcome.events());
@@ -115,9 +123,7 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
     if (appenders.hasFollowers()) {
       switch (CommitUrgency.of(outcome, node)) {
         case NOW ->
-            appenders.tellCommit(
-                index,
-                peer -> CommitUrgency.concerns(outcome, PeerIdentity.nameOf(peer), this::isMember));
+            appenders.tellCommit(index, peer -> concerns(outcome, PeerIdentity.nameOf(peer)));
         case SOON -> appenders.tellCommitSoon(index);
         case NONE -> {}
       }
@@ -129,8 +135,10 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
     appenders.tellCommitOnRequest(local.committedIndex());
   }
 
-  private boolean isMember(String name) {
-    return name.equals(node) || roster.others().contains(name);
+  private boolean concerns(EntryOutcome outcome, String member) {
+    List<String> members = new ArrayList<>(roster.others());
+    members.add(node);
+    return CommitUrgency.concerns(outcome, holder -> waiting.mayUse(holder, member, members));
   }
 
   @Override
@@ -152,6 +160,7 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
 
   @Override
   public void leads() {
+    waiting.clear();
     try (TableReader view = stateMachine.reader()) {
       expiry.lead(view);
     }

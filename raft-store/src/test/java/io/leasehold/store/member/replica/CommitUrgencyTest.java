@@ -36,13 +36,12 @@ final class CommitUrgencyTest {
   }
 
   @Test
-  void handOverConcernsOnlyTheWaitersMemberUnlessItIsARemoteClient() {
+  void handOverConcernsOnlyTheWaitersMember() {
     EntryOutcome handOver =
         new EntryOutcome(List.of(), List.of(new Change.PutNews(SESSION, GRANT)), GRANT);
 
-    assertThat(CommitUrgency.concerns(handOver, "follower", _ -> true)).isTrue();
-    assertThat(CommitUrgency.concerns(handOver, "other", _ -> true)).isFalse();
-    assertThat(CommitUrgency.concerns(handOver, "other", _ -> false)).isTrue();
+    assertThat(CommitUrgency.concerns(handOver, it -> it.session().equals(SESSION))).isTrue();
+    assertThat(CommitUrgency.concerns(handOver, _ -> false)).isFalse();
   }
 
   @Test

@@ -53,7 +53,7 @@ final class AppendPacing {
    * Notes that a read or a hand-over waits for a follower. All followers then get their entries
    * immediately for a while, unless syncs are fast and pacing can still save some.
    *
-   * @param anyFollower whether the wait may be at any of them, as for a remote client
+   * @param anyFollower whether the wait may be at any of them, as for a read
    */
   synchronized void followerAwaited(boolean anyFollower, Duration syncTime) {
     if (anyFollower || syncTime.compareTo(SLOW_SYNC) >= 0) {
