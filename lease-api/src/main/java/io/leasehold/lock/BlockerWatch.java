@@ -1,11 +1,11 @@
 package io.leasehold.lock;
 
-import io.leasehold.internal.queue.Blockers;
-import io.leasehold.internal.queue.Ticket;
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseProvider;
 import io.leasehold.Subscription;
 import io.leasehold.internal.provider.DenialObserver;
+import io.leasehold.internal.queue.Blockers;
+import io.leasehold.internal.queue.Ticket;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;

@@ -1,7 +1,5 @@
 package io.leasehold.lock;
 
-import io.leasehold.internal.queue.QueueLayout;
-import io.leasehold.internal.queue.SlotTurns;
 import static io.leasehold.internal.queue.QueueLayout.SLOTS;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 import static java.util.stream.Collectors.toSet;
@@ -19,12 +17,15 @@ import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.internal.provider.AcquireAndList;
 import io.leasehold.internal.provider.RandomIds;
 import io.leasehold.internal.provider.TransactionCheck;
+import io.leasehold.internal.queue.QueueLayout;
+import io.leasehold.internal.queue.SlotTurns;
 import io.leasehold.internal.text.Quoted;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -63,9 +64,9 @@ import java.util.stream.IntStream;
  *       once it has listed them. Watches and meters see that grant. If its member's replica lags,
  *       the caller keeps the slot until the listing completes or times out; if it dies, for its
  *       TTL. After such a timeout, that provider's callers list first.
- *   <li>A provider with a waiter near the front receives about four events for each of the
- *       semaphore's grants, whichever provider gets the permit. A distant waiter watches only as
- *       many earlier tickets as there are permits. Each usually reads all tickets twice.
+ *   <li>A remote client's member reports each waiter's turn. Any other provider with a waiter near
+ *       the front receives about four events for each of the semaphore's grants, and a distant
+ *       waiter usually reads all tickets twice. So does a client whose member is of release 15.
  *   <li>If the name has over 495 bytes, a ticket's random id is so short that two waiters can
  *       choose the same one. The second then gets a later place in the queue.
  *   <li>A waiter whose watch stalls, as on a member with a stalled disk, keeps its place until its
@@ -86,7 +87,6 @@ public final class LeaseSemaphore {
   /** With this many tickets, a newcomer queues even if all that it has seen are later ones. */
   private static final int TICKETS_LISTED = 10;
 
-
   private final Contender contender;
   private final LeaseInspector inspector;
   private final String name;
@@ -103,8 +103,7 @@ public final class LeaseSemaphore {
     this.inspector = contender.inspectorFor("LeaseSemaphore");
     this.name = contender.settings().name();
     this.permits = permits;
-    this.queue =
-        new TicketQueue(contender, QueueLayout.ofSemaphore(name));
+    this.queue = new TicketQueue(contender, QueueLayout.ofSemaphore(name));
   }
 
   /**
@@ -254,22 +253,23 @@ public final class LeaseSemaphore {
    * cannot starve it.
    */
   private CompletionStage<Permit> waitInQueue(Acquisition<Permit> call) {
-    record Granted(Lease lease, int slot) {}
+    record Granted(Lease lease, TicketQueue.Turn turn) {}
     Set<Integer> requested = ConcurrentHashMap.newKeySet();
     CompletableFuture<Granted> first = new CompletableFuture<>();
     Consumer<TicketQueue.Turn> request =
         turn -> {
-          int slot = turn.slot();
+          int slot = Objects.checkIndex(turn.slot(), permits);
           if (!first.isDone() && requested.add(slot)) {
             call.inBackground(() ->
                 call.takeRetrying(call.lease(nameOf(slot)), turn.lasts())
-                    .thenAccept(lease -> first.complete(new Granted(lease, slot))));
+                    .thenAccept(lease -> first.complete(new Granted(lease, turn))));
           }
         };
     Subscription place = queue.join(call, SlotTurns.request(permits), request);
     return first.thenCompose(granted -> {
+      queue.remote().deferRelease(granted.turn().ticket());
       place.close();
-      return keep(call, granted.lease(), granted.slot());
+      return keep(call, granted.lease(), granted.turn().slot());
     });
   }
 

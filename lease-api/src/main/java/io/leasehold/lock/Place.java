@@ -1,14 +1,17 @@
 package io.leasehold.lock;
 
-import io.leasehold.internal.queue.Blockers;
-import io.leasehold.internal.queue.Ticket;
-import io.leasehold.internal.queue.Turns;
-import io.leasehold.internal.queue.QueueView;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.leasehold.Lease;
 import io.leasehold.LeaseDeniedException;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseStatus;
+import io.leasehold.Subscription;
+import io.leasehold.internal.queue.Blockers;
+import io.leasehold.internal.queue.QueueView;
+import io.leasehold.internal.queue.RemoteQueues;
+import io.leasehold.internal.queue.Ticket;
+import io.leasehold.internal.queue.Turns;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -21,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One ticket's wait in a {@link TicketQueue}. Thread-safe.
+ *
+ * <p>A remote client's member {@linkplain RemoteQueues reports the turn}. The rest of this class
+ * serves all other providers, and the clients of release 15's members.
  *
  * <p>A waiter first <em>follows</em> the whole queue through its provider's {@link QueueWatch}. If
  * all did so until their turn, the events would grow with the square of the waiting providers. A
@@ -45,10 +51,22 @@ record Place(
   /** The page size of a woken waiter's listing. With more tickets, the waiter follows the queue. */
   private static final int LISTED = 500;
 
+  void await(Lease ticket) {
+    Runnable declined =
+        () ->
+            call.inBackground(() -> {
+              follow(null);
+              return completedFuture(null);
+            });
+    Subscription turns =
+        queue.remote().follow(queue.prefix(), ticket, new Following(held, null), declined);
+    var _ = held.thenRun(turns::close);
+  }
+
   /**
    * @param ended the blocker that woke the waiter, which a lagging view may still show
    */
-  void follow(@Nullable Ticket ended) {
+  private void follow(@Nullable Ticket ended) {
     if (held.isDone()) {
       return;
     }
@@ -56,9 +74,7 @@ record Place(
     Consumer<Throwable> user = this::watchFailed;
     QueueWatch watch =
         QueueWatch.join(
-            contender.provider(),
-            queue.layout().watched(), queue.layout()::newView,
-            user);
+            contender.provider(), queue.layout().watched(), queue.layout()::newView, user);
     CompletableFuture<Void> over = held.copy();
     Runnable next = watch.view().register(number, new Following(over, ended));
     var _ =
@@ -132,7 +148,7 @@ record Place(
             : call.unavailable("its queue could not be watched: " + cause, cause));
   }
 
-  /** One use of the provider's watch of the whole queue, which ends with {@code over}. */
+  /** One use of the member's or the provider's view of the queue, which ends with {@code over}. */
   private final class Following implements QueueView.Waiter {
 
     private final CompletableFuture<Void> over;

@@ -1,11 +1,11 @@
 package io.leasehold.lock;
 
-import io.leasehold.internal.queue.QueueView;
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
 import io.leasehold.Subscription;
 import io.leasehold.internal.provider.DenialObserver;
+import io.leasehold.internal.queue.QueueView;
 import io.leasehold.time.Timer;
 import java.lang.ref.WeakReference;
 import java.time.Duration;

@@ -1,7 +1,5 @@
 package io.leasehold.lock;
 
-import io.leasehold.internal.queue.QueueLayout;
-import io.leasehold.internal.queue.AccessTurns;
 import static io.leasehold.internal.queue.QueueLayout.WRITER;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -20,6 +18,8 @@ import io.leasehold.internal.provider.DenialObserver;
 import io.leasehold.internal.provider.RandomIds;
 import io.leasehold.internal.provider.TransactionCheck;
 import io.leasehold.internal.provider.WaitMeters;
+import io.leasehold.internal.queue.AccessTurns;
+import io.leasehold.internal.queue.QueueLayout;
 import io.leasehold.internal.text.Quoted;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -55,7 +55,8 @@ import java.util.random.RandomGenerator;
  * waits, callers first queue with a ticket, {@code <name>/writer#<id>}, which only decides the
  * order.
  *
- * <p>Each ticket causes two events for a provider with a waiter near the front. A distant waiter
+ * <p>A remote client's member reports each waiter's turn, unless it is of release 15. For any other
+ * provider with a waiter near the front, each ticket causes two events, and a distant waiter
  * watches only the last earlier ticket that conflicts with its own. A waiter whose watch stalls, as
  * on a member with a stalled disk, keeps its place until its wait ends, and so delays others like a
  * holder. So does a waiter whose requests time out, or a writer that cannot list the readers, for

@@ -1,17 +1,17 @@
 package io.leasehold.lock;
 
-import io.leasehold.internal.queue.QueueLayout;
-import io.leasehold.internal.queue.Turns;
 import io.leasehold.Lease;
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseStatus;
 import io.leasehold.Subscription;
 import io.leasehold.internal.provider.WaitMeters;
+import io.leasehold.internal.queue.QueueLayout;
+import io.leasehold.internal.queue.RemoteQueues;
+import io.leasehold.internal.queue.Turns;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * A FIFO queue from which several waiters can proceed at once. Each waiter holds a lease with a
@@ -24,7 +24,7 @@ record TicketQueue(Contender contender, QueueLayout layout) {
    *
    * @param slot see {@link Turns#turnOf}
    */
-  record Turn(int slot, BooleanSupplier lasts) {}
+  record Turn(int slot, Lease ticket, BooleanSupplier lasts) {}
 
   /** Returns the start of the tickets' names. */
   String prefix() {
@@ -34,7 +34,11 @@ record TicketQueue(Contender contender, QueueLayout layout) {
   /** Returns true if this provider knows, without a request, that a newcomer has to queue. */
   boolean divertsNewcomers() {
     QueueWatch watch = QueueWatch.find(contender.provider(), layout.watched());
-    return watch != null && watch.view().divertsNewcomers();
+    return watch != null ? watch.view().divertsNewcomers() : remote().hasWaiters(prefix());
+  }
+
+  RemoteQueues remote() {
+    return RemoteQueues.of(contender.provider().inspector());
   }
 
   boolean isTicket(LeaseStatus lease) {
@@ -86,8 +90,14 @@ record TicketQueue(Contender contender, QueueLayout layout) {
                 }
               });
           BooleanSupplier lasts = () -> !held.isDone() && ticket.checkAlive();
-          new Place(this, call, name, number, held, slot -> onTurn.accept(new Turn(slot, lasts)))
-              .follow(null);
+          new Place(
+                  this,
+                  call,
+                  name,
+                  number,
+                  held,
+                  slot -> onTurn.accept(new Turn(slot, ticket, lasts)))
+              .await(ticket);
         };
     call.inBackground(() -> call.takeRetrying(call.ticket(name), () -> first).thenAccept(waitWith));
   }

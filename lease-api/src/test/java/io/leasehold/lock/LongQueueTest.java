@@ -1,6 +1,5 @@
 package io.leasehold.lock;
 
-import io.leasehold.internal.queue.QueueView;
 import static io.leasehold.lock.RecipeFixture.FOREVER;
 import static io.leasehold.lock.RecipeFixture.failure;
 import static io.leasehold.lock.RecipeFixture.granted;
@@ -8,6 +7,7 @@ import static java.time.Duration.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseUnavailableException;
+import io.leasehold.internal.queue.QueueView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

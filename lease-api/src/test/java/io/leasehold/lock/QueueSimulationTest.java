@@ -1,6 +1,5 @@
 package io.leasehold.lock;
 
-import io.leasehold.internal.queue.QueueView;
 import static io.leasehold.lock.RecipeFixture.FOREVER;
 import static io.leasehold.lock.RecipeFixture.TTL;
 import static io.leasehold.lock.RecipeFixture.failure;
@@ -8,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseStatus;
+import io.leasehold.internal.queue.QueueView;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

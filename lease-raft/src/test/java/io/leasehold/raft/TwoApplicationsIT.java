@@ -209,10 +209,15 @@ final class TwoApplicationsIT {
                     case FIND_CHECKPOINT -> read.setFindCheckpoint(name);
                     case CHECKPOINT_PAGE ->
                         read.setCheckpointPage(Read.Page.newBuilder().setPrefix(name).setLimit(9));
+                    case FOLLOW ->
+                        read.setFollow(Read.Follow.newBuilder().setQueue(name + "/permits#"));
                     case ALL -> read.setAll(Read.All.getDefaultInstance());
                     case QUERY_NOT_SET -> read;
                   }));
-      if (kind == Read.QueryCase.ALL || kind == Read.QueryCase.QUERY_NOT_SET) {
+      if (kind == Read.QueryCase.FOLLOW) {
+        assertThat(response.getBodyCase()).isEqualTo(Response.BodyCase.FOLLOWED);
+        assertThat(response.getFollowed()).isFalse();
+      } else if (kind == Read.QueryCase.ALL || kind == Read.QueryCase.QUERY_NOT_SET) {
         assertThat(response.hasFailure()).isFalse();
         assertThat(response.getLeases().getLeasesList())
             .map(LeasePage.Lease::getName)

@@ -78,6 +78,11 @@ public final class AccessTurns implements Turns {
   }
 
   @Override
+  public boolean hasWaiters() {
+    return !waiting.isEmpty();
+  }
+
+  @Override
   public boolean divertsNewcomers() {
     return !writers.isEmpty();
   }

@@ -1,5 +1,6 @@
 package io.leasehold.internal.queue;
 
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -27,6 +28,23 @@ public record QueueLayout(String prefix, String watched, Supplier<Turns> turns) 
   public static QueueLayout ofReadWrite(String name) {
     String prefix = name + WRITER + TICKETS;
     return new QueueLayout(prefix, prefix, AccessTurns::new);
+  }
+
+  /**
+   * Returns the queue with these tickets. Empty if no recipe has them, or if they are among the
+   * tickets of another queue, so that a lease is a ticket of at most one result.
+   */
+  public static Optional<QueueLayout> parse(String prefix) {
+    int permits = prefix.indexOf(PERMITS + TICKETS);
+    int writer = prefix.indexOf(WRITER + TICKETS);
+    if ((permits < 0) == (writer < 0)) {
+      return Optional.empty();
+    }
+    QueueLayout first =
+        permits < 0
+            ? ofReadWrite(prefix.substring(0, writer))
+            : ofSemaphore(prefix.substring(0, permits));
+    return first.prefix().equals(prefix) ? Optional.of(first) : Optional.empty();
   }
 
   public QueueView newView() {

@@ -20,22 +20,17 @@ public final class QueueView {
   /** From this many tickets on, receiving all events costs more than reading the queue again. */
   public static final int LONG = 16;
 
-  /** A local call with a ticket. */
-  public interface Waiter {
-
-    /** Called, possibly repeatedly, when the ticket gets a {@linkplain Turns#turnOf turn}. */
-    void proceed(int turn);
+  /** A local call with a ticket, or a member's remote client. */
+  public interface Waiter extends TurnListener {
 
     /**
      * Asks the waiter to trigger a watch event. Its ticket arrived in the watch's initial state,
      * and only a later change shows that this state is complete.
      */
-    void causeChange();
-
-    void reject();
+    default void causeChange() {}
 
     /** Offers a distant waiter to watch only its {@linkplain Turns#blockers blockers}. */
-    void sleep(Ticket own, Blockers blockers);
+    default void sleep(Ticket own, Blockers blockers) {}
   }
 
   private final String ticketPrefix;
@@ -105,6 +100,11 @@ public final class QueueView {
     return saves ? () -> waiter.sleep(own, blockers) : () -> {};
   }
 
+  /** Returns whether any ticket has no turn yet. */
+  public synchronized boolean hasWaiters() {
+    return turns.hasWaiters();
+  }
+
   public synchronized boolean isLong() {
     return byNumber.size() >= LONG;
   }
@@ -147,7 +147,10 @@ public final class QueueView {
     return actions;
   }
 
-  /** Applies an initial state that was read at one instant, and so needs no later change. */
+  /**
+   * Applies an initial state that was read at one instant, and so needs no later change, or all
+   * changes of one instant after that.
+   */
   public synchronized List<Runnable> applyWholeState(List<LeaseEvent> state) {
     state.forEach(this::update);
     return advanceTo(state.stream().mapToLong(LeaseEvent::fencingToken).max().orElse(0));

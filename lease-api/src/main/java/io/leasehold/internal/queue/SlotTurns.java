@@ -168,6 +168,11 @@ public final class SlotTurns implements Turns {
   }
 
   @Override
+  public boolean hasWaiters() {
+    return !waiting.isEmpty();
+  }
+
+  @Override
   public boolean divertsNewcomers() {
     return !byOwner.isEmpty();
   }

@@ -6,8 +6,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which tickets of a queue may proceed. Every provider with waiters computes
- * this from the same events. Exclusion never depends on the result. Not thread-safe.
+ * Decides which tickets of a queue may proceed. Every provider with waiters computes this from the
+ * same events. Exclusion never depends on the result. Not thread-safe.
  */
 public interface Turns {
 
@@ -49,6 +49,9 @@ public interface Turns {
   default Optional<String> conflictingRequests(Ticket ticket) {
     return Optional.empty();
   }
+
+  /** Returns whether any ticket has no turn yet. */
+  boolean hasWaiters();
 
   /** Returns whether the known tickets already force a new caller to queue. */
   boolean divertsNewcomers();

@@ -52,6 +52,9 @@ final class SimulatedPort implements Backend {
   /** Completes when the members have spent a batch's CPU time. */
   Function<Batch, CompletableFuture<Void>> logCost = _ -> CompletableFuture.completedFuture(null);
 
+  /** Receives each response when the port sends it. */
+  Consumer<Response> tap = _ -> {};
+
   private long proposals;
   private int connections;
 
@@ -91,6 +94,11 @@ final class SimulatedPort implements Backend {
     return port.drain();
   }
 
+  /** Acts as if a snapshot had replaced the table. */
+  void skipEvents() {
+    port.skipEventsUpTo(replica.applied());
+  }
+
   void delayReplies(Duration delay) {
     replyDelay = delay;
   }
@@ -113,7 +121,10 @@ final class SimulatedPort implements Backend {
     int connection = connections++;
     resets.put(connection, onClose);
     return port.accept(
-        response -> write(connection, () -> responses.accept(response)),
+        response -> {
+          tap.accept(response);
+          write(connection, () -> responses.accept(response));
+        },
         () -> write(connection, onClose));
   }
 

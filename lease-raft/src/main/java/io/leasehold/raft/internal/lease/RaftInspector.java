@@ -12,6 +12,8 @@ import io.leasehold.Subscription;
 import io.leasehold.internal.provider.AcquireAndList;
 import io.leasehold.internal.provider.Arguments;
 import io.leasehold.internal.provider.NameFilter;
+import io.leasehold.internal.queue.RemoteQueues;
+import io.leasehold.internal.queue.TurnListener;
 import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Reply;
@@ -28,9 +30,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Linearizable reads, watches and revocation. Thread-safe. */
-final class RaftInspector implements LeaseInspector, AcquireAndList {
+final class RaftInspector implements LeaseInspector, AcquireAndList, RemoteQueues {
 
   private static final String READ = "a read of the leases";
 
@@ -88,6 +91,34 @@ final class RaftInspector implements LeaseInspector, AcquireAndList {
   @Override
   public boolean hasReadFailed() {
     return readFailed;
+  }
+
+  @Override
+  public Subscription follow(String queue, Lease ticket, TurnListener listener, Runnable declined) {
+    Grant grant = grantOf(ticket);
+    if (grant == null) {
+      declined.run();
+      return () -> {};
+    }
+    return transport.follow(
+        new Transport.Ticket(queue, grant.token(), grant.grantedIndex()), listener, declined);
+  }
+
+  @Override
+  public void deferRelease(Lease ticket) {
+    Grant grant = grantOf(ticket);
+    if (grant != null) {
+      client.runtime().run(() -> client.releaser().defer(grant.token()));
+    }
+  }
+
+  private @Nullable Grant grantOf(Lease lease) {
+    return lease instanceof RaftLease own && own.belongsTo(client) ? own.state().grant() : null;
+  }
+
+  @Override
+  public boolean hasWaiters(String queue) {
+    return transport.hasWaiters(queue);
   }
 
   @Override

@@ -12,6 +12,7 @@ final class Releaser {
 
   private final Set<Long> releasing = new HashSet<>();
   private final SessionClient session;
+  private long deferredToken;
 
   Releaser(SessionClient session) {
     this.session = session;
@@ -22,10 +23,16 @@ final class Releaser {
     releasing.add(token);
     session.sendAwaited(
         new Command.Release(name, token),
+        token == deferredToken,
         answer -> {
           releasing.remove(token);
           onResult.accept(answer);
         });
+  }
+
+  /** Lets this grant's release wait briefly for another command. Only the latest call counts. */
+  void defer(long token) {
+    deferredToken = token;
   }
 
   /** Whether the grant is being released and so must not be accepted. */

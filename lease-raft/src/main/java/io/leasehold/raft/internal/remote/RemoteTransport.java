@@ -2,6 +2,7 @@ package io.leasehold.raft.internal.remote;
 
 import io.leasehold.Subscription;
 import io.leasehold.internal.provider.NameFilter;
+import io.leasehold.internal.queue.TurnListener;
 import io.leasehold.internal.text.Quoted;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.transport.Transport;
@@ -60,6 +61,7 @@ public final class RemoteTransport implements Transport, AutoCloseable {
   private final CommandPause pause;
   private final MemberSelector selector;
   private final ReadQueue reads;
+  private final QueueTurns turns;
   private final SessionId firstSession;
   private @Nullable DelayedRenewal renewal;
   private boolean rejoining;
@@ -107,6 +109,7 @@ public final class RemoteTransport implements Transport, AutoCloseable {
     Candidate.Dialer dialer = new Candidate.Dialer(network, runtime, budget, hello, noOp, opening);
     selector = new MemberSelector(dialer, settings, random, new SelectedStream());
     reads = new ReadQueue(runtime, selector, budget, subscriptions, settings.readTimeout());
+    turns = new QueueTurns(runtime, reads);
     runtime.run(selector::connect);
   }
 
@@ -177,7 +180,11 @@ public final class RemoteTransport implements Transport, AutoCloseable {
 
   @Override
   public long idleNanosMax() {
-    return subscriptions.isWatching() ? WATCH_CHECK_NANOS_MAX : Long.MAX_VALUE;
+    return needsEvents() ? WATCH_CHECK_NANOS_MAX : Long.MAX_VALUE;
+  }
+
+  private boolean needsEvents() {
+    return subscriptions.isWatching() || turns.isWaiting();
   }
 
   private void send(Batch batch, int attempt, CompletableFuture<BatchReply> result) {
@@ -354,6 +361,16 @@ public final class RemoteTransport implements Transport, AutoCloseable {
   }
 
   @Override
+  public Subscription follow(Ticket ticket, TurnListener listener, Runnable declined) {
+    return turns.follow(ticket, listener, declined);
+  }
+
+  @Override
+  public boolean hasWaiters(String queue) {
+    return turns.hasWaiters(queue);
+  }
+
+  @Override
   public CompletionStage<View> readAt(long index) {
     Barrier known = Barrier.at(index);
     return reads.submit(known, Read.newBuilder(), _ -> new RemoteView(reads, known));
@@ -397,6 +414,7 @@ public final class RemoteTransport implements Transport, AutoCloseable {
       releaseRejection();
       // Reporting a leader change makes the session retry immediately.
       subscriptions.leaderChanged(stream.topology());
+      turns.askAgain();
       reads.flush();
     }
 
@@ -406,11 +424,16 @@ public final class RemoteTransport implements Transport, AutoCloseable {
         releaseRejection();
       }
       subscriptions.pushed(message);
+      if (message.hasTurn()) {
+        turns.pushed(message.getTurn());
+      } else if (message.hasGapIndex()) {
+        turns.askAgain();
+      }
     }
 
     @Override
     public boolean isWatching() {
-      return subscriptions.isWatching();
+      return needsEvents();
     }
   }
 }

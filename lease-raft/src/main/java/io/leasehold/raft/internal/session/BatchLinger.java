@@ -16,6 +16,9 @@ final class BatchLinger {
   /** The gap between commands after which no more are expected. */
   static final long PAUSE_NANOS = 100_000;
 
+  /** How long a deferred release waits for another command. */
+  static final long DEFERRAL_NANOS = 10_000_000;
+
   /** The bounds of a batch's longest wait. Within them, it equals the last round trip. */
   private static final long WINDOW_NANOS_MIN = 1_000_000;
 

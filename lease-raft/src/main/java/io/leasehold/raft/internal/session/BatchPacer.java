@@ -173,6 +173,15 @@ final class BatchPacer {
     }
   }
 
+  /** Like {@link #sendWhenReady}, but an idle client first waits briefly for a second command. */
+  void sendWithNextCommand() {
+    if (state == State.ACTIVE && outbox.size() == 1 && !sender.isBusy()) {
+      scheduleWakeUp(BatchLinger.DEFERRAL_NANOS, this::sendWhenReady);
+    } else {
+      sendWhenReady();
+    }
+  }
+
   private void startLinger() {
     scheduleWakeUp(BatchLinger.PAUSE_NANOS, this::onLingerTimeout);
     state = State.LINGERING;

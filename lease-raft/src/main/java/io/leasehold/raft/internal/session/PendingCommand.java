@@ -16,6 +16,9 @@ public final class PendingCommand {
   /** Whether a caller awaits this release. */
   boolean awaited;
 
+  /** Whether this release may wait briefly for another command. */
+  boolean deferred;
+
   /** The lease whose checkpoint this barrier reads. */
   @Nullable String readsCheckpoint;
 

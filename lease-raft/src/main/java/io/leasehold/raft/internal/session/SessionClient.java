@@ -202,10 +202,15 @@ public final class SessionClient
     return call;
   }
 
-  /** Queues a release that a caller awaits. It does not wait out the pause after an overload. */
-  public void sendAwaited(Command release, Consumer<CommandResult> onResult) {
+  /**
+   * Queues a release that a caller awaits. It does not wait out the pause after an overload.
+   *
+   * @param deferred whether an idle client first waits briefly for another command
+   */
+  public void sendAwaited(Command release, boolean deferred, Consumer<CommandResult> onResult) {
     PendingCommand call = new PendingCommand(release, onResult);
     call.awaited = true;
+    call.deferred = deferred;
     send(call);
   }
 
@@ -221,7 +226,11 @@ public final class SessionClient
     if (outbox.size() == 1 && sender.isRenewing()) {
       transport.hurry();
     }
-    pacer.sendWhenReady();
+    if (call.deferred) {
+      pacer.sendWithNextCommand();
+    } else {
+      pacer.sendWhenReady();
+    }
   }
 
   /** Runs two tasks, and sends no batch in between. */

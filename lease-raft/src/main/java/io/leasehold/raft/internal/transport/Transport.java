@@ -4,6 +4,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.leasehold.Subscription;
 import io.leasehold.internal.provider.NameFilter;
+import io.leasehold.internal.queue.RemoteQueues;
+import io.leasehold.internal.queue.TurnListener;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.CheckpointPage;
@@ -111,6 +113,24 @@ public interface Transport {
    * included. A gap since this call must be reported as {@link LeaseStore.Watcher#replaced}.
    */
   Subscription watch(NameFilter leases, LeaseStore.Watcher subscriber);
+
+  /**
+   * A waiter's lease in the queue of a semaphore or read-write lease.
+   *
+   * @param queue the start of the tickets' names
+   */
+  record Ticket(String queue, long token, long grantedIndex) {}
+
+  /** See {@link RemoteQueues#follow}. A member's own waiters already share one local view. */
+  default Subscription follow(Ticket ticket, TurnListener listener, Runnable declined) {
+    declined.run();
+    return () -> {};
+  }
+
+  /** See {@link RemoteQueues#hasWaiters}. */
+  default boolean hasWaiters(String queue) {
+    return false;
+  }
 
   /**
    * Returns a view of the table once the log is applied up to an index; fails on a timeout.

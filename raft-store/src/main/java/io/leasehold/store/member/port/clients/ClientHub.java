@@ -43,6 +43,7 @@ final class ClientHub implements LeaseStore.Watcher {
 
   final Outbound.Backlog backlog = new Outbound.Backlog();
   final WatchIndex<Outbound> watches = new WatchIndex<>(this::countWatches);
+  final FollowedQueues queues;
   final TopologyFeed topology;
   final WorkBudget budget;
 
@@ -71,6 +72,7 @@ final class ClientHub implements LeaseStore.Watcher {
 
   ClientHub(PortContext port, Ticker ticker) {
     this.port = port;
+    this.queues = new FollowedQueues(port);
     this.fanOut = new FanOutBudget(ticker);
     this.budget =
         new WorkBudget(port.accounts().workMax(), port.accounts().overload(), port.timer());
@@ -110,6 +112,9 @@ final class ClientHub implements LeaseStore.Watcher {
     }
     if (full && !standbys.isEmpty()) {
       evict(standbys.iterator().next(), this::closeStandby);
+    }
+    if (clients.isEmpty()) {
+      queues.clear(); // They have had no events since the last client left.
     }
     topology.refresh(false);
     identities.put(out, rights.identity());
@@ -227,6 +232,7 @@ final class ClientHub implements LeaseStore.Watcher {
     try {
       reportGap();
       if (index > reportedGap) {
+        queues.applied(index, events);
         Map<Outbound, Events.Builder> pushes = select(events);
         pushes.forEach((out, selected) -> out.send(push(index, selected)));
         fanOut.end(pushes.size());
@@ -278,6 +284,7 @@ final class ClientHub implements LeaseStore.Watcher {
   void reportGap() {
     long skipped = skippedIndex.get();
     if (skipped > reportedGap) {
+      queues.clear();
       broadcast(gap(skipped));
       reportedGap = skipped;
     }

@@ -1,6 +1,7 @@
 package io.leasehold.store.member.port.clients;
 
 import io.leasehold.LeaseInspector;
+import io.leasehold.internal.queue.QueueLayout;
 import io.leasehold.internal.text.Quoted;
 import io.leasehold.store.core.CheckpointPage;
 import io.leasehold.store.core.Claim;
@@ -36,6 +37,7 @@ final class ClientReads {
   private final CommandPolicy policy;
   private final ClientWork work;
   private final ProposalOrder proposals;
+  private final FollowedQueues queues;
   private final Outbound out;
   private final Queries listings = new Queries();
 
@@ -49,11 +51,13 @@ final class ClientReads {
       CommandPolicy policy,
       ClientWork work,
       ProposalOrder proposals,
+      FollowedQueues queues,
       Outbound out) {
     this.port = port;
     this.policy = policy;
     this.work = work;
     this.proposals = proposals;
+    this.queues = queues;
     this.out = out;
   }
 
@@ -102,7 +106,7 @@ final class ClientReads {
   }
 
   private static boolean isListing(Read read) {
-    return rowsOf(read) > LOOKUP_ROWS_MAX;
+    return read.hasFollow() || rowsOf(read) > LOOKUP_ROWS_MAX;
   }
 
   /** Returns the most rows that a listing can return, or 0 for another query. */
@@ -142,6 +146,9 @@ final class ClientReads {
 
   private CompletableFuture<Response.Builder> start(Query query) {
     Read read = query.read();
+    if (read.hasFollow()) {
+      return follow(read.getFollow(), query.table());
+    }
     ClientWork.Task task =
         () ->
             CompletableFuture.supplyAsync(() -> run(read, query.table()), port.reader())
@@ -153,6 +160,24 @@ final class ClientReads {
     return isListing(read) ? work.admit(Work.listing(rowsOf(read), rows), task) : task.get();
   }
 
+  /** Only a queue's first waiter needs a listing. */
+  private CompletableFuture<Response.Builder> follow(Read.Follow query, LeaseStore.Reading table) {
+    QueueLayout layout = QueueLayout.parse(query.getQueue()).orElse(null);
+    if (layout == null || !policy.names().contains(layout.watched())) {
+      return CompletableFuture.completedFuture(Response.newBuilder().setFollowed(false));
+    }
+    ClientWork.Task task =
+        () ->
+            queues
+                .open(layout, table)
+                .thenApply(queue -> queue.follow(query.getTicket(), policy.sessions(), out))
+                .thenApply(Response.newBuilder()::setFollowed)
+                .exceptionally(Failures::of);
+    return queues.contains(layout)
+        ? task.get()
+        : work.admit(Work.listing(FollowedQueues.ROWS_MAX, port.backend().state().leases()), task);
+  }
+
   private Response.Builder run(Read read, LeaseStore.Reading table) {
     Response.Builder response =
         switch (read.getQueryCase()) {
@@ -162,7 +187,7 @@ final class ClientReads {
           case FIND_CHECKPOINT -> findCheckpoint(read.getFindCheckpoint(), table);
           case CHECKPOINT_PAGE -> checkpointPage(read.getCheckpointPage(), table);
           case ALL -> list("", "", ClientProtocol.ROWS_MAX + 1, table);
-          case QUERY_NOT_SET -> throw new IllegalArgumentException("the read has no query");
+          case FOLLOW, QUERY_NOT_SET -> throw new IllegalArgumentException("the read has no query");
         };
     return response.build().getSerializedSize() > BYTES_MAX ? tooLarge() : response;
   }

@@ -115,7 +115,7 @@ final class ClientStream extends ServerCall.Listener<Request> {
           new Joined(
               policy.sessions(),
               new ClientProposals(port, policy, work, order, caller::rejected),
-              new ClientReads(port, policy, work, order, out));
+              new ClientReads(port, policy, work, order, hub.queues, out));
       hub.join(policy.sessions(), policy.rights(), out, standby)
           .ifPresent(welcome ->
               out.send(

@@ -53,6 +53,8 @@ public final class FakeMember implements Backend, WholeTableReading {
   boolean partitioned;
   int counts;
   int queries;
+  int listings;
+  Runnable afterListing = () -> {};
 
   public FakeMember(UnaryOperator<ClientPortConfig> change) {
     settings = change.apply(ClientPortConfig.of(7));
@@ -171,7 +173,10 @@ public final class FakeMember implements Backend, WholeTableReading {
 
   @Override
   public LeaseStore.Moment all() {
-    return new LeaseStore.Moment(table.appliedIndex(), table.leases());
+    listings++;
+    LeaseStore.Moment all = new LeaseStore.Moment(table.appliedIndex(), table.leases());
+    afterListing.run();
+    return all;
   }
 
   @Override

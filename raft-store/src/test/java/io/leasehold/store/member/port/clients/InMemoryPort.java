@@ -61,6 +61,10 @@ public final class InMemoryPort {
     return hub.drain("it is shutting down");
   }
 
+  public void skipEventsUpTo(long index) {
+    hub.replaced(index);
+  }
+
   public int connected() {
     return hub.size();
   }
