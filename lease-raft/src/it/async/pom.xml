@@ -74,7 +74,6 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <!-- BlockHound needs the last flag, and cannot be removed from a JVM. -->
