@@ -16,25 +16,17 @@ tests:
       - {alertname: LeaseholdAllMembersDown, eval_time: 10m, exp_alerts: []}
       - alertname: LeaseholdAllMembersDown
         eval_time: 11m
-        exp_alerts:
+        exp_alerts: &AllMembersDownFires
           - exp_labels: {severity: critical, cluster: shop}
             exp_annotations:
               summary: "No member of shop is serving, or none can be scraped"
               remedy: &AllMembersDown "Start the members with their data directories, or fix the scrape. If the cluster was retired or renamed, silence this alert for its name for seven days."
       - alertname: LeaseholdAllMembersDown
         eval_time: 30m
-        exp_alerts:
-          - exp_labels: {severity: critical, cluster: shop}
-            exp_annotations:
-              summary: "No member of shop is serving, or none can be scraped"
-              remedy: *AllMembersDown
+        exp_alerts: *AllMembersDownFires
       - alertname: LeaseholdAllMembersDown
         eval_time: 3h
-        exp_alerts:
-          - exp_labels: {severity: critical, cluster: shop}
-            exp_annotations:
-              summary: "No member of shop is serving, or none can be scraped"
-              remedy: *AllMembersDown
+        exp_alerts: *AllMembersDownFires
       - {alertname: LeaseholdAllMembersDown, eval_time: 192m, exp_alerts: []}
 
   - name: the only cluster stays down for more than a week
@@ -45,18 +37,10 @@ tests:
     alert_rule_test:
       - alertname: LeaseholdAllMembersDown
         eval_time: 25m
-        exp_alerts:
-          - exp_labels: {severity: critical, cluster: shop}
-            exp_annotations:
-              summary: "No member of shop is serving, or none can be scraped"
-              remedy: *AllMembersDown
+        exp_alerts: *AllMembersDownFires
       - alertname: LeaseholdAllMembersDown
         eval_time: 5d
-        exp_alerts:
-          - exp_labels: {severity: critical, cluster: shop}
-            exp_annotations:
-              summary: "No member of shop is serving, or none can be scraped"
-              remedy: *AllMembersDown
+        exp_alerts: *AllMembersDownFires
       - alertname: LeaseholdAllMembersDown
         eval_time: 7d
         exp_alerts:
@@ -85,11 +69,7 @@ tests:
       - {alertname: LeaseholdAllMembersDown, eval_time: 4m, exp_alerts: []}
       - alertname: LeaseholdAllMembersDown
         eval_time: 6m
-        exp_alerts:
-          - exp_labels: {severity: critical, cluster: shop}
-            exp_annotations:
-              summary: "No member of shop is serving, or none can be scraped"
-              remedy: *AllMembersDown
+        exp_alerts: *AllMembersDownFires
 
   - name: one client reaches no member, and another reconnects quickly
     interval: 1m
@@ -102,18 +82,14 @@ tests:
       - {alertname: LeaseholdClientDisconnected, eval_time: 1m, exp_alerts: []}
       - alertname: LeaseholdClientDisconnected
         eval_time: 2m
-        exp_alerts:
+        exp_alerts: &ClientDisconnectedFires
           - exp_labels: {severity: critical, cluster: shop, node: c1}
             exp_annotations:
               summary: "Client c1 reaches no member of shop"
-              remedy: &ClientDisconnected "It cannot acquire or renew leases. Its health gives the cause: check the members, the network and its certificate."
+              remedy: "It cannot acquire or renew leases. Its health gives the cause: check the members, the network and its certificate."
       - alertname: LeaseholdClientDisconnected
         eval_time: 30m
-        exp_alerts:
-          - exp_labels: {severity: critical, cluster: shop, node: c1}
-            exp_annotations:
-              summary: "Client c1 reaches no member of shop"
-              remedy: *ClientDisconnected
+        exp_alerts: *ClientDisconnectedFires
       - {alertname: LeaseholdClientDisconnected, eval_time: 31m, exp_alerts: []}
 
   - name: a voter restarts and later stays down; a single member and one partitioned view do not count
@@ -142,7 +118,7 @@ tests:
           - exp_labels: {severity: warning, cluster: shop}
             exp_annotations:
               summary: "shop cannot tolerate the failure of another voter"
-              remedy: &NoFailureTolerance "Pause restarts and rollouts. Run leasehold status to find the voter that is down or lagging, and start or replace it."
+              remedy: "Pause restarts and rollouts. Run leasehold status to find the voter that is down or lagging, and start or replace it."
       - {alertname: LeaseholdNoFailureTolerance, eval_time: 20m, exp_alerts: []}
 
   - name: an election, and then a lost quorum
@@ -158,7 +134,7 @@ tests:
           - exp_labels: {severity: critical, cluster: shop, node: n1}
             exp_annotations:
               summary: "n1 of shop has no leader and cannot acquire or renew leases"
-              remedy: &NoLeader "If all nodes report this, the quorum is lost: start the stopped members or fix the network. If only one does, check its health and connections. Do not restart running nodes."
+              remedy: "If all nodes report this, the quorum is lost: start the stopped members or fix the network. If only one does, check its health and connections. Do not restart running nodes."
       - {alertname: LeaseholdNoLeader, eval_time: 5m, exp_alerts: []}
 
   - name: renewals become slow
@@ -174,7 +150,7 @@ tests:
           - exp_labels: {severity: warning, cluster: shop, node: n1}
             exp_annotations:
               summary: "n1 of shop used 80% of the time to a lease deadline before a renewal was acknowledged"
-              remedy: &CloseToDeadline "Renewals are slow. Check for a slow disk on the leader, process pauses (garbage collection, CPU starvation) and packet loss. If these are normal here, raise the TTL."
+              remedy: "Renewals are slow. Check for a slow disk on the leader, process pauses (garbage collection, CPU starvation) and packet loss. If these are normal here, raise the TTL."
 
   - name: only unintended losses count
     interval: 1m
@@ -193,7 +169,7 @@ tests:
           - exp_labels: {severity: warning, cluster: shop, node: n1, reason: expired}
             exp_annotations:
               summary: "n1 of shop lost leases: expired"
-              remedy: &LeasesLost "unreachable, expired, session-lost: the node was paused or partitioned past a lease deadline; check its log, garbage collection and leader changes at that time. closed: it shut down without a quorum or while a lease was in use."
+              remedy: "unreachable, expired, session-lost: the node was paused or partitioned past a lease deadline; check its log, garbage collection and leader changes at that time. closed: it shut down without a quorum or while a lease was in use."
       - {alertname: LeaseholdLeasesLost, eval_time: 12m, exp_alerts: []}
 
   - name: a member is unresponsive or lags
@@ -308,7 +284,7 @@ tests:
           - exp_labels: {severity: critical, group: mail}
             exp_annotations:
               summary: "Partitions of mail have no owner: 4"
-              remedy: &PartitionsUnowned "Run leasehold partitions with the group's name. If every worker is at its cap, start more workers or raise maxPerWorker. Otherwise check the workers' logs for failing tasks and rejected acquires."
+              remedy: "Run leasehold partitions with the group's name. If every worker is at its cap, start more workers or raise maxPerWorker. Otherwise check the workers' logs for failing tasks and rejected acquires."
       - {alertname: LeaseholdPartitionsUnowned, eval_time: 10m, exp_alerts: []}
 
   - name: one worker fails with gaps and then backs off, and another fails briefly
@@ -324,18 +300,14 @@ tests:
       - {alertname: LeaseholdPartitionsFailing, eval_time: 5m, exp_alerts: []}
       - alertname: LeaseholdPartitionsFailing
         eval_time: 6m
-        exp_alerts:
+        exp_alerts: &PartitionsFailingFires
           - exp_labels: {severity: warning, group: mail, instance: a}
             exp_annotations:
               summary: "Tasks of mail keep failing on a"
-              remedy: &PartitionsFailing "Its log has the partitions and the exceptions. If only this instance fails, repair or replace it. If all do, check the partition's data and the services that the task uses."
+              remedy: "Its log has the partitions and the exceptions. If only this instance fails, repair or replace it. If all do, check the partition's data and the services that the task uses."
       - alertname: LeaseholdPartitionsFailing
         eval_time: 14m
-        exp_alerts:
-          - exp_labels: {severity: warning, group: mail, instance: a}
-            exp_annotations:
-              summary: "Tasks of mail keep failing on a"
-              remedy: *PartitionsFailing
+        exp_alerts: *PartitionsFailingFires
       - {alertname: LeaseholdPartitionsFailing, eval_time: 18m, exp_alerts: []}
 
   - name: one task stops late, and another stays stuck
@@ -352,7 +324,7 @@ tests:
           - exp_labels: {severity: critical, group: mail, instance: a}
             exp_annotations:
               summary: "Cancelled tasks of mail do not stop on a: 2"
-              remedy: &PartitionsStuck "A partition is never taken by force. The instance's log and health name the partitions: take a thread dump. End an idle wait in onCancel. Give a call that writes or takes work a timeout instead, because an abandoned call can still take effect. A restart frees the lease, but also abandons the call."
+              remedy: "A partition is never taken by force. The instance's log and health name the partitions: take a thread dump. End an idle wait in onCancel. Give a call that writes or takes work a timeout instead, because an abandoned call can still take effect. A restart frees the lease, but also abandons the call."
       - {alertname: LeaseholdPartitionsStuck, eval_time: 7m, exp_alerts: []}
 
   - name: a group is redeployed, then its workers exit or stop, and one returns
@@ -374,18 +346,14 @@ tests:
       - {alertname: LeaseholdPartitionWorkersGone, eval_time: 24m, exp_alerts: []}
       - alertname: LeaseholdPartitionWorkersGone
         eval_time: 25m
-        exp_alerts:
+        exp_alerts: &PartitionWorkersGoneFires
           - exp_labels: {severity: critical, group: mail}
             exp_annotations:
               summary: "No worker of mail is running, or none can be scraped"
               remedy: &PartitionWorkersGone "Start the workers, or fix the scrape. If the group was retired or renamed, silence this alert for its name for seven days."
       - alertname: LeaseholdPartitionWorkersGone
         eval_time: 2h
-        exp_alerts:
-          - exp_labels: {severity: critical, group: mail}
-            exp_annotations:
-              summary: "No worker of mail is running, or none can be scraped"
-              remedy: *PartitionWorkersGone
+        exp_alerts: *PartitionWorkersGoneFires
       - {alertname: LeaseholdPartitionWorkersGone, eval_time: 122m, exp_alerts: []}
 
   - name: all workers exit in one of two clusters with the same group
@@ -487,7 +455,7 @@ tests:
       - {alertname: LeaseholdSingletonUnowned, eval_time: 9m, exp_alerts: []}
       - alertname: LeaseholdSingletonUnowned
         eval_time: 10m
-        exp_alerts:
+        exp_alerts: &SingletonUnownedFires
           - exp_labels: {severity: critical, singleton: poller}
             exp_annotations:
               summary: "Singleton poller runs on no scraped instance"
@@ -512,11 +480,7 @@ tests:
       - {alertname: LeaseholdSingletonFailing, eval_time: 10m, exp_alerts: []}
       - alertname: LeaseholdSingletonUnowned
         eval_time: 15m
-        exp_alerts:
-          - exp_labels: {severity: critical, singleton: poller}
-            exp_annotations:
-              summary: "Singleton poller runs on no scraped instance"
-              remedy: *SingletonUnowned
+        exp_alerts: *SingletonUnownedFires
 
   - name: a singleton rests for a long retry interval, and then is closed on purpose
     interval: 1m
@@ -584,7 +548,7 @@ tests:
       - {alertname: LeaseholdSingletonFailing, eval_time: 5m, exp_alerts: []}
       - alertname: LeaseholdSingletonFailing
         eval_time: 6m
-        exp_alerts:
+        exp_alerts: &SingletonFailingFires
           - exp_labels: {severity: warning, singleton: poller}
             exp_annotations:
               summary: "The task of singleton poller keeps failing"
@@ -605,11 +569,7 @@ tests:
     alert_rule_test:
       - alertname: LeaseholdSingletonFailing
         eval_time: 8m
-        exp_alerts:
-          - exp_labels: {severity: warning, singleton: poller}
-            exp_annotations:
-              summary: "The task of singleton poller keeps failing"
-              remedy: *SingletonFailing
+        exp_alerts: *SingletonFailingFires
 
   - name: a singleton's task keeps failing with a long retry interval
     interval: 1m
@@ -621,11 +581,7 @@ tests:
     alert_rule_test:
       - alertname: LeaseholdSingletonFailing
         eval_time: 5m
-        exp_alerts:
-          - exp_labels: {severity: warning, singleton: poller}
-            exp_annotations:
-              summary: "The task of singleton poller keeps failing"
-              remedy: *SingletonFailing
+        exp_alerts: *SingletonFailingFires
 
   - name: a singleton's task fails for a minute, and then its instance restarts
     interval: 1m
@@ -654,7 +610,7 @@ tests:
           - exp_labels: {severity: critical, singleton: poller, instance: a}
             exp_annotations:
               summary: "The cancelled task of singleton poller does not stop on a"
-              remedy: &SingletonStuck "While this instance holds the lease, no other can run the task. Take a thread dump. End an idle wait in onCancel. Give a call that writes or takes work a timeout instead, because an abandoned call can still take effect. A restart frees the lease, but also abandons the call."
+              remedy: "While this instance holds the lease, no other can run the task. Take a thread dump. End an idle wait in onCancel. Give a call that writes or takes work a timeout instead, because an abandoned call can still take effect. A restart frees the lease, but also abandons the call."
       - {alertname: LeaseholdSingletonStuck, eval_time: 7m, exp_alerts: []}
 
   - name: a singleton's instance is replaced, then exits, and returns
@@ -670,18 +626,14 @@ tests:
       - {alertname: LeaseholdSingletonInstancesGone, eval_time: 19m, exp_alerts: []}
       - alertname: LeaseholdSingletonInstancesGone
         eval_time: 20m
-        exp_alerts:
+        exp_alerts: &SingletonInstancesGoneFires
           - exp_labels: {severity: critical, singleton: poller}
             exp_annotations:
               summary: "No instance of singleton poller is running, or none can be scraped"
               remedy: *SingletonInstancesGone
       - alertname: LeaseholdSingletonInstancesGone
         eval_time: 120m
-        exp_alerts:
-          - exp_labels: {severity: critical, singleton: poller}
-            exp_annotations:
-              summary: "No instance of singleton poller is running, or none can be scraped"
-              remedy: *SingletonInstancesGone
+        exp_alerts: *SingletonInstancesGoneFires
       - {alertname: LeaseholdSingletonInstancesGone, eval_time: 122m, exp_alerts: []}
 
   # Only a job's holder reports failing, missed_ticks and overdue. Other instances report 0.
