@@ -1,7 +1,7 @@
 package io.leasehold.raft;
 
 import static io.leasehold.raft.internal.config.ClientLimits.checked;
-import static io.leasehold.raft.internal.config.ClientLimits.require;
+import static io.leasehold.store.config.SettingChecks.require;
 
 import io.leasehold.Internal;
 import io.leasehold.raft.internal.config.ClientLimits;

@@ -1,5 +1,8 @@
 package io.leasehold.store.config;
 
+import static io.leasehold.store.config.SettingChecks.require;
+import static io.leasehold.store.config.SettingChecks.requireWithin;
+
 import io.leasehold.internal.platform.PlatformFiles;
 import io.leasehold.internal.text.DurationText;
 import io.leasehold.internal.text.Quoted;
@@ -276,12 +279,6 @@ public record StoreConfig(
     return requireMembers(members).stream().filter(member -> member.id().equals(id)).findFirst();
   }
 
-  private static void require(String name, @Nullable Object value) {
-    if (value == null) {
-      throw new IllegalArgumentException(name + " must not be null");
-    }
-  }
-
   private static List<Member> requireMembers(@Nullable List<Member> members) {
     if (members == null || members.stream().anyMatch(Objects::isNull)) {
       throw new IllegalArgumentException("members must not be null or contain null: " + members);
@@ -299,16 +296,6 @@ public record StoreConfig(
       if (!addresses.add(member.address())) {
         throw new IllegalArgumentException("member address given twice: " + member.address());
       }
-    }
-  }
-
-  private static void requireWithin(String name, Duration value, Duration least, Duration most) {
-    require(name, value);
-    if (value.compareTo(least) < 0 || value.compareTo(most) > 0) {
-      throw new IllegalArgumentException(
-          "%s must be from %s to %s: %s"
-              .formatted(
-                  name, DurationText.of(least), DurationText.of(most), DurationText.of(value)));
     }
   }
 }

@@ -1,10 +1,11 @@
 package io.leasehold.raft.internal.config;
 
-import io.leasehold.internal.text.DurationText;
+import static io.leasehold.store.config.SettingChecks.require;
+import static io.leasehold.store.config.SettingChecks.requireWithin;
+
 import io.leasehold.internal.text.Quoted;
 import io.leasehold.raft.internal.session.ClientSettings;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
 /** The defaults and limits of the settings that members and remote clients share. */
 public final class ClientLimits {
@@ -31,31 +32,17 @@ public final class ClientLimits {
     if (ticksMax < 1) {
       throw new IllegalArgumentException("ticksMax must be at least 1: " + ticksMax);
     }
+    requireWithin("requestTimeout", requestTimeout, Duration.ofMillis(50), Duration.ofHours(1));
+    requireWithin("sessionTtl", sessionTtl, Duration.ofSeconds(1), Duration.ofHours(1));
+    requireWithin("closeTimeout", closeTimeout, Duration.ZERO, Duration.ofMinutes(1));
     return new ClientSettings(
         margin,
-        within("requestTimeout", requestTimeout, Duration.ofMillis(50), Duration.ofHours(1)),
-        within("sessionTtl", sessionTtl, Duration.ofSeconds(1), Duration.ofHours(1)),
-        within("closeTimeout", closeTimeout, Duration.ZERO, Duration.ofMinutes(1)),
+        requestTimeout,
+        sessionTtl,
+        closeTimeout,
         callsMax,
         ticksMax,
         ClientSettings.BATCH_SIZE);
-  }
-
-  public static void require(String field, @Nullable Object value) {
-    if (value == null) {
-      throw new IllegalArgumentException(field + " must not be null");
-    }
-  }
-
-  private static Duration within(String field, Duration value, Duration least, Duration most) {
-    require(field, value);
-    if (value.compareTo(least) < 0 || value.compareTo(most) > 0) {
-      throw new IllegalArgumentException(
-          "%s must be from %s to %s: %s"
-              .formatted(
-                  field, DurationText.of(least), DurationText.of(most), DurationText.of(value)));
-    }
-    return value;
   }
 
   public static String checkName(String field, String value) {
