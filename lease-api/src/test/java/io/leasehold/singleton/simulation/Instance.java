@@ -118,10 +118,6 @@ final class Instance {
     return job.fencingToken().isPresent();
   }
 
-  boolean hasExited() {
-    return exited;
-  }
-
   /** Returns whether a new fault would be the only one of its process. */
   boolean isUndisturbed() {
     return !exited && world.now().isAfter(unreachableUntil);

@@ -1,6 +1,5 @@
 package io.leasehold.store.core;
 
-import io.leasehold.store.TableDigest;
 import io.leasehold.store.protocol.LeaseReading;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -161,12 +160,6 @@ public final class MapLeaseTable implements LeaseView, ExpiryView {
   /** Returns every lease that is held, in the order of their names. */
   public List<LeaseReading> leases() {
     return leases.values().stream().map(this::reading).toList();
-  }
-
-  /** Returns a digest of the contents, which is not comparable with that of a RocksDB table. */
-  public TableDigest digest() {
-    return new TableDigest(
-        appliedIndex, state.leaseTimeNanos(), state.lastToken(), "" + contents().hashCode());
   }
 
   /** Returns one lease; empty when it is free. */
