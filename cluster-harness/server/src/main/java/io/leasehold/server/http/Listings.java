@@ -17,22 +17,12 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /** Serves {@code GET /leases}. Confined to the event loop, but encodes on another thread. */
-final class Listings {
+record Listings(LeaseInspector inspector, HttpAdmission admission, Executor encoder) {
 
   private static final String DEFAULT_PAGE_SIZE = "1000";
 
   /** An estimate of the heap that a listing needs for a lease with a short name and no value. */
   private static final int HEAP_BYTES_PER_LEASE = 1_024;
-
-  private final LeaseInspector inspector;
-  private final HttpAdmission admission;
-  private final Executor encoder;
-
-  Listings(LeaseInspector inspector, HttpAdmission admission, Executor encoder) {
-    this.inspector = inspector;
-    this.admission = admission;
-    this.encoder = encoder;
-  }
 
   void serve(Exchange exchange) {
     Map<String, String> query = exchange.query("prefix", "after", "limit");

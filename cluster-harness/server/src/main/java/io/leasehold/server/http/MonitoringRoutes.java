@@ -12,22 +12,12 @@ import java.util.function.Supplier;
  * The probes and metrics of a member or a remote client. Confined to the event loop, but scrapes on
  * another thread.
  */
-final class MonitoringRoutes {
+record MonitoringRoutes(
+    Supplier<CompletionStage<HealthView>> healthCheck,
+    PrometheusMeterRegistry registry,
+    Executor scraper) {
 
   private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
-
-  private final Supplier<CompletionStage<HealthView>> healthCheck;
-  private final PrometheusMeterRegistry registry;
-  private final Executor scraper;
-
-  MonitoringRoutes(
-      Supplier<CompletionStage<HealthView>> healthCheck,
-      PrometheusMeterRegistry registry,
-      Executor scraper) {
-    this.scraper = scraper;
-    this.healthCheck = healthCheck;
-    this.registry = registry;
-  }
 
   void metrics(Exchange exchange) {
     exchange.query();

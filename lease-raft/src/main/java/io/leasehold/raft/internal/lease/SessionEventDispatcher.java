@@ -12,15 +12,8 @@ import java.util.Set;
  * Routes session events to the affected leases. An event may arrive twice, from the event stream
  * and in a response. Confined to the strand.
  */
-final class SessionEventDispatcher implements SessionListener {
-
-  private final LeaseRegistry registry;
-  private final ClientContext client;
-
-  SessionEventDispatcher(ClientContext client, LeaseRegistry registry) {
-    this.registry = registry;
-    this.client = client;
-  }
+record SessionEventDispatcher(ClientContext client, LeaseRegistry registry)
+    implements SessionListener {
 
   @Override
   public void handedOver(Event.Granted granted, long index) {

@@ -29,27 +29,15 @@ import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
  * vote and acknowledge on behalf of its predecessor, which could elect two leaders.
  *
  * <p>Also prepares the data directory for a request that has the {@link FormatTag}.
+ *
+ * @param misdirected receives the sender and the addressee of each rejected request
+ * @param passGate see {@link CallerGuard.Group#passGate}
  */
-final class PeerGuard implements ServerInterceptor {
+record PeerGuard(
+    RaftPeerId self, BiConsumer<PeerIdentity, PeerIdentity> misdirected, BooleanSupplier passGate)
+    implements ServerInterceptor {
 
   private static final QueuedLogger LOG = QueuedLogger.of(PeerGuard.class);
-
-  private final RaftPeerId self;
-  private final BiConsumer<PeerIdentity, PeerIdentity> misdirected;
-  private final BooleanSupplier passGate;
-
-  /**
-   * @param misdirected receives the sender and the addressee of each rejected request
-   * @param passGate see {@link CallerGuard.Group#passGate}
-   */
-  PeerGuard(
-      RaftPeerId self,
-      BiConsumer<PeerIdentity, PeerIdentity> misdirected,
-      BooleanSupplier passGate) {
-    this.passGate = passGate;
-    this.self = self;
-    this.misdirected = misdirected;
-  }
 
   @Override
   public <Q, R> ServerCall.Listener<Q> interceptCall(

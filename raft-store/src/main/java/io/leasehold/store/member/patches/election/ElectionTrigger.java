@@ -23,19 +23,11 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.ProtoUtils;
 
 /** Starts elections without waiting for the election timeout. Thread-safe. */
-public final class ElectionTrigger implements LeaderWatch.Server {
+public record ElectionTrigger(
+    ServerView server, Function<String, RaftPeerId> peers, PeerTimers timers)
+    implements LeaderWatch.Server {
 
   private static final QueuedLogger LOG = QueuedLogger.of(ElectionTrigger.class);
-
-  private final ServerView server;
-  private final Function<String, RaftPeerId> peers;
-  private final PeerTimers timers;
-
-  public ElectionTrigger(ServerView server, Function<String, RaftPeerId> peers, PeerTimers timers) {
-    this.timers = timers;
-    this.server = server;
-    this.peers = peers;
-  }
 
   @Override
   public long term() {

@@ -20,22 +20,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Collects the members' usage by identity. Needs no quorum and no session. Thread-safe. */
-public final class ClientUsage {
+public record ClientUsage(
+    String node, Accounts accounts, Supplier<List<Member>> members, Administration.Peers peers) {
 
   private static final int IDENTITIES_MAX = 1_000;
-
-  private final String node;
-  private final Accounts accounts;
-  private final Supplier<List<Member>> members;
-  private final Administration.Peers peers;
-
-  public ClientUsage(
-      String node, Accounts accounts, Supplier<List<Member>> members, Administration.Peers peers) {
-    this.node = node;
-    this.accounts = accounts;
-    this.members = members;
-    this.peers = peers;
-  }
 
   AdminResponse ofMember() {
     UsageReport report = accounts.report();

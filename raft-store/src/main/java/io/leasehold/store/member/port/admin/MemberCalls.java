@@ -18,15 +18,9 @@ import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /** Sends administrative requests to other members, each on a connection of its own. Thread-safe. */
-public final class MemberCalls implements Administration.Peers {
-
-  private final MemberChannels channels;
-  private final Function<String, Optional<String>> clientAddresses;
-
-  public MemberCalls(MemberChannels channels, Function<String, Optional<String>> clientAddresses) {
-    this.channels = channels;
-    this.clientAddresses = clientAddresses;
-  }
+public record MemberCalls(
+    MemberChannels channels, Function<String, Optional<String>> clientAddresses)
+    implements Administration.Peers {
 
   @Override
   public Optional<String> clientAddress(String member) {

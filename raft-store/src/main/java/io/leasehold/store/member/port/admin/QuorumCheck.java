@@ -13,17 +13,9 @@ import java.util.concurrent.CompletableFuture;
  * Commits an entry without effect and waits until this replica has applied it. The replica then has
  * everything that was acknowledged before. Thread-safe.
  */
-final class QuorumCheck {
+record QuorumCheck(LeaseStore replica, Timer timer) {
 
   private static final Duration RETRY_DELAY = Duration.ofMillis(100);
-
-  private final LeaseStore replica;
-  private final Timer timer;
-
-  QuorumCheck(LeaseStore replica, Timer timer) {
-    this.replica = replica;
-    this.timer = timer;
-  }
 
   /** Completes with the cause of the failure, or empty if a quorum responded in time. */
   CompletableFuture<Optional<String>> run(Duration timeout) {
