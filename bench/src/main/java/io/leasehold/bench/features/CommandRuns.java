@@ -13,7 +13,7 @@ record CommandRuns(Path folder, Scope scope) {
 
   /** Starts one command for a feature of the whole store, and otherwise {@code size} at once. */
   Trial prepare(Feature feature, int size, IntFunction<List<String>> command) {
-    int count = feature.needsStock() ? 1 : size;
+    int count = feature.isOneCommand() ? 1 : size;
     Scope.Task task =
         feature == Feature.WATCHES ? i -> firstLine(command.apply(i)) : i -> run(command.apply(i));
     return Trial.of(() -> Trial.await(scope.fork(count, count, task)));

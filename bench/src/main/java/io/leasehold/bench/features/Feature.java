@@ -14,6 +14,9 @@ public enum Feature {
   BESIDE_WATCHES(1_000, Via.EMBEDDED, Via.REMOTE),
   PARTITIONS(100, Via.EMBEDDED, Via.REMOTE),
   JOBS(100, Via.EMBEDDED, Via.REMOTE, Via.COMMAND),
+  CHECKPOINT_SAVES(200, Via.EMBEDDED, Via.REMOTE),
+  CHECKPOINT_READS(200, Via.values()),
+  JOB_LISTING(100, Via.EMBEDDED, Via.REMOTE, Via.COMMAND),
   // The size of the following is the number of leases in the store.
   LISTING(1_000, Via.values()),
   BACKUP(1_000, Via.values()),
@@ -45,9 +48,19 @@ public enum Feature {
     return compareTo(LISTING) >= 0;
   }
 
+  /** Whether the feature reads or writes checkpoints, which release 15 lacks. */
+  boolean needsRecords() {
+    return compareTo(CHECKPOINT_SAVES) >= 0 && !needsStock();
+  }
+
+  /** Whether one command does all the work, at any size. */
+  boolean isOneCommand() {
+    return this == JOB_LISTING || needsStock();
+  }
+
   int size(Via via, boolean large) {
     int small = usual;
-    if (via == Via.COMMAND && !needsStock()) {
+    if (via == Via.COMMAND && !isOneCommand()) {
       small = 1; // Each caller is a process.
     } else if (via == Via.HTTP && this == WATCHES) {
       small = USUAL_STREAMS;

@@ -66,6 +66,10 @@ public final class HttpCaller implements MemberClient {
     var _ = get("/leases/" + lease);
   }
 
+  void readCheckpoint(String lease) {
+    var _ = get("/leases/" + lease + "?checkpoint=true").required("checkpoint");
+  }
+
   @Override
   public int list(String prefix) {
     int count = 0;

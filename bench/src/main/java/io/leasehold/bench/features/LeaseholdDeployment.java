@@ -14,12 +14,14 @@ import io.leasehold.server.HostPort;
 import io.leasehold.server.client.NodeClient;
 import io.leasehold.store.Member;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import java.util.zip.ZipFile;
 
 /**
  * A build of Leasehold. Member 0 is embedded in a driver, and members 1 and 2 are servers. Member 1
@@ -95,7 +97,14 @@ final class LeaseholdDeployment implements Deployment {
 
   @Override
   public boolean offers(Feature feature, Via via) {
-    return true;
+    if (!feature.needsRecords() || candidate.classPath().isEmpty()) {
+      return true;
+    }
+    try (ZipFile jar = new ZipFile(candidate.classPath())) {
+      return jar.getEntry("io/leasehold/Checkpoint.class") != null;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Override
@@ -104,6 +113,10 @@ final class LeaseholdDeployment implements Deployment {
     driver(Via.REMOTE).ask("stock", feature.needsStock() ? size : 0);
     if (feature == Feature.START) {
       return restart(via, name, scope);
+    }
+    if (feature.needsRecords() && (via == Via.HTTP || via == Via.COMMAND)) {
+      // The records need a Java client, whose own trial is not run.
+      var _ = driver(Via.REMOTE).prepare(feature, Via.REMOTE, size, name, scope);
     }
     return via == Via.COMMAND
         ? new CommandRuns(folder, scope).prepare(feature, size, i -> command(feature, name, i))
@@ -157,6 +170,8 @@ final class LeaseholdDeployment implements Deployment {
               "run @ --lease # --permits " + RecipeLock.PERMITS + " --wait 1m -- true";
           case WATCHES -> "watch @ #";
           case JOBS -> "run @ --lease #" + index + " --once-per 1s --wait 1m -- true";
+          case CHECKPOINT_READS -> "get @ #" + index;
+          case JOB_LISTING -> "jobs @ --prefix #";
           case LISTING -> "leases @ --prefix " + Feature.STOCK;
           case BACKUP -> "snapshot save @ #";
           case STATUS -> "status @";

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Runs the rounds on the deployments, and fills in the rows. Not thread-safe. */
 final class Session {
@@ -29,8 +30,10 @@ final class Session {
 
   /** Returns a line for each sample that failed. */
   List<String> run(List<Row> rows, int rounds) {
-    // Starts discard a member's compiled code, and the claims of --once-per expire for minutes.
-    List<Feature> last = List.of(Feature.START, Feature.JOBS);
+    // Starts discard a member's compiled code, the claims of --once-per expire for minutes, and
+    // checkpoints stay in the store.
+    List<Feature> last = new ArrayList<>(List.of(Feature.START, Feature.JOBS));
+    Stream.of(Feature.values()).filter(Feature::needsRecords).forEach(last::add);
     runRounds(rows.stream().filter(row -> !last.contains(row.feature())).toList(), rounds);
     for (Feature feature : last) {
       runRounds(rows.stream().filter(row -> row.feature() == feature).toList(), rounds);

@@ -54,6 +54,9 @@ record Workload(int size, String name, IntFunction<MemberClient> connector, Scop
       case BESIDE_WATCHES -> besideWatches();
       case PARTITIONS -> new Tasks(size, name, scope).partitions(leasehold(), leasehold());
       case JOBS -> new Tasks(size, name, scope).jobs(leasehold());
+      case CHECKPOINT_SAVES -> new Records(size, name, scope).saves(leasehold());
+      case CHECKPOINT_READS -> new Records(size, name, scope).reads(connect());
+      case JOB_LISTING -> new Records(size, name, scope).jobListing(leasehold());
       case LISTING -> listing();
       case BACKUP -> backup(folder.resolve(name));
       case STATUS, RUN, START -> throw new IllegalArgumentException(feature + " needs a process");

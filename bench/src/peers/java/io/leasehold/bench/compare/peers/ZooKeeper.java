@@ -64,7 +64,7 @@ public final class ZooKeeper implements Peer {
       case LOCKS, QUEUE, SEMAPHORE, READ_WRITE, WATCHES, BESIDE_WATCHES, LISTING ->
           via == Via.REMOTE;
       case START -> via == Via.COMMAND;
-      case BACKUP, STATUS, RUN, PARTITIONS, JOBS -> false;
+      default -> false;
     };
   }
 
