@@ -8,6 +8,7 @@ import io.leasehold.Subscription;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
@@ -90,6 +91,49 @@ final class ObserverTest {
     burst(100);
 
     assertThat(seen).hasSize(200).extracting(LeaseEvent::fencingToken).isSorted();
+  }
+
+  @Test
+  void watchesOfOneNameStartAndEndIndependently() {
+    List<LeaseEvent> early = new ArrayList<>();
+    Subscription first = fixture.holder.inspector().watch(ClientFixture.PRINTER, early::add);
+    fixture.settle();
+    fixture.otherAcquires();
+    Subscription second = fixture.holder.inspector().watch(ClientFixture.PRINTER, seen::add);
+    fixture.settle();
+
+    first.close();
+    first.close();
+    fixture.otherReleases();
+    fixture.settle();
+    second.close();
+    var _ = fixture.holder.inspector().watch(ClientFixture.PRINTER, seen::add);
+    fixture.settle();
+    fixture.otherAcquires();
+    fixture.settle();
+
+    assertThat(early).extracting(LeaseEvent::kind).containsExactly(Kind.FREE, Kind.GRANTED);
+    assertThat(seen)
+        .extracting(LeaseEvent::kind)
+        .containsExactly(Kind.CURRENT, Kind.RELEASED, Kind.FREE, Kind.GRANTED);
+  }
+
+  /** Each observer needs a task of its own, because it may block. */
+  @Test
+  void watchesOfOneNameShareEachEventAndTakeOneTaskEach() {
+    for (int i = 0; i < 100; i++) {
+      var _ = fixture.holder.inspector().watch(ClientFixture.PRINTER, seen::add);
+    }
+    fixture.time.advance(ClientFixture.INTERVAL);
+    seen.clear();
+    AtomicInteger tasks = new AtomicInteger();
+    fixture.onCallbackSubmitted(tasks::incrementAndGet);
+
+    fixture.otherAcquires();
+    fixture.settle();
+
+    assertThat(tasks).hasValue(100);
+    assertThat(seen).hasSize(100).allSatisfy(event -> assertThat(event).isSameAs(seen.getFirst()));
   }
 
   @SuppressWarnings("unchecked")

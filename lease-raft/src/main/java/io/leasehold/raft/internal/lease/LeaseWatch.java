@@ -2,7 +2,6 @@ package io.leasehold.raft.internal.lease;
 
 import io.leasehold.LeaseDeniedException;
 import io.leasehold.LeaseEvent;
-import io.leasehold.Subscription;
 import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.internal.provider.DenialObserver;
 import io.leasehold.internal.provider.NameFilter;
@@ -11,7 +10,6 @@ import io.leasehold.raft.internal.lease.WatchBacklog.Indexed;
 import io.leasehold.raft.internal.meters.ClientMetrics.Reread;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.transport.Transport;
-import io.leasehold.store.core.Event;
 import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.protocol.LeaseStore;
 import io.leasehold.time.Timer;
@@ -22,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * state is never missed. Confined to the strand; the observer runs on the callback executor, one
  * event at a time.
  */
-final class LeaseWatch implements LeaseStore.Watcher {
+final class LeaseWatch {
 
   private static final QueuedLogger LOG = QueuedLogger.of(LeaseWatch.class);
 
@@ -49,6 +48,10 @@ final class LeaseWatch implements LeaseStore.Watcher {
 
   private static final Duration RETRY = Duration.ofMillis(500);
 
+  private static final int IDLE = 0;
+  private static final int RUNNING = 1;
+  private static final int AWAITED = 2;
+
   private final ClientContext client;
   private final ClientRuntime runtime;
   private final NameFilter filter;
@@ -58,11 +61,16 @@ final class LeaseWatch implements LeaseStore.Watcher {
   private final WatchBacklog buffered = new WatchBacklog();
   private final WatchBacklog backlog = new WatchBacklog();
   private final Set<String> reportedHeld = new HashSet<>();
-  private boolean delivering;
   private boolean readingPage;
   private boolean pausing;
   private boolean closed;
   private long round;
+
+  /**
+   * The phase of the observer's task, which only that task sets to {@link #IDLE}. It returns to the
+   * strand only if it is {@link #AWAITED}, because more is due than it delivers.
+   */
+  private final AtomicInteger delivery = new AtomicInteger(IDLE);
 
   /** Set by the closing thread, so that a running task delivers no further event. */
   private volatile boolean unsubscribed;
@@ -91,40 +99,40 @@ final class LeaseWatch implements LeaseStore.Watcher {
     this.ofWholeState = observer instanceof DenialObserver recipe ? recipe.wholeState() : null;
   }
 
-  Subscription start(Transport transport) {
-    Subscription events = transport.watch(filter, this);
-    // A queue's watch may start from the replica's current state, which saves a log entry.
-    runtime.run(
-        ofWholeState == null
-            ? this::begin
-            : () -> begin(() -> transport.viewAt(Transport.Barrier.at(0))));
-    return () -> {
-      unsubscribed = true;
-      events.close();
-      runtime.run(this::close);
-    };
+  /** Reads the initial state. The watch must already be subscribed to the events. */
+  void start(Transport transport) {
+    if (ofWholeState == null) {
+      begin();
+    } else {
+      // A queue's watch may start from the replica's current state, which saves a log entry.
+      begin(() -> transport.viewAt(Transport.Barrier.at(0)));
+    }
   }
 
-  @Override
-  public void applied(long index, List<Event> events) {
-    List<LeaseEvent> relevant = new ArrayList<>();
-    for (Event event : events) {
-      LeaseEvent converted = filter.matches(event.name()) ? leaseEvent(event) : null;
-      if (converted != null) {
-        relevant.add(converted);
+  /** Ends the delivery of events, even within a running task. Thread-safe. */
+  void unsubscribe() {
+    unsubscribed = true;
+    runtime.run(this::close);
+  }
+
+  /** Takes one entry's changes. The caller must pass any result to the callback executor. */
+  @Nullable Runnable receive(List<Indexed> changes) {
+    if (closed) {
+      return null;
+    }
+    for (Indexed change : changes) {
+      if (state != null && !readingPage) {
+        enqueueIfNew(change);
+      } else if (!buffered.offer(change)) {
+        restart(Reread.BEHIND);
       }
     }
-    if (!relevant.isEmpty()) {
-      runtime.run(() -> {
-        relevant.forEach(event -> received(new Indexed(index, event)));
-        deliverNext();
-      });
-    }
+    return nextDelivery();
   }
 
-  @Override
-  public void replaced(long index) {
-    runtime.run(() -> restart(Reread.REPLACED));
+  /** Restarts the watch, because it may have missed events. */
+  void replaced() {
+    restart(Reread.REPLACED);
   }
 
   private void restart(Reread cause) {
@@ -132,17 +140,6 @@ final class LeaseWatch implements LeaseStore.Watcher {
       client.meters().reread(cause);
     }
     begin();
-  }
-
-  private void received(Indexed received) {
-    if (closed) {
-      return;
-    }
-    if (state != null && !readingPage) {
-      enqueueIfNew(received);
-    } else if (!buffered.offer(received)) {
-      restart(Reread.BEHIND);
-    }
   }
 
   private void begin() {
@@ -252,7 +249,7 @@ final class LeaseWatch implements LeaseStore.Watcher {
 
   /** Takes the next events, up to the end of the current page. */
   private List<LeaseEvent> nextEvents(InitialState initial) {
-    List<LeaseEvent> events = new ArrayList<>();
+    List<LeaseEvent> events = new ArrayList<>(1);
     while (events.size() < EVENTS_PER_TASK && !initial.needsPage()) {
       LeaseEvent next = initial.next();
       if (next == null) {
@@ -287,47 +284,50 @@ final class LeaseWatch implements LeaseStore.Watcher {
   }
 
   private void deliverNext() {
-    if (delivering || closed) {
-      return;
+    Runnable task = nextDelivery();
+    if (task != null) {
+      runtime.callbacks().execute(task);
+    }
+  }
+
+  private @Nullable Runnable nextDelivery() {
+    if (closed || delivery.compareAndExchange(RUNNING, AWAITED) != IDLE) {
+      return null;
     }
     LeaseDeniedException denied = denial;
     denial = null;
     if (denied != null && observer instanceof DenialObserver recipe) {
-      deliver(() -> recipe.denials().accept(denied));
-      return;
+      return delivery(AWAITED, () -> recipe.denials().accept(denied));
     }
     if (state == null || readingPage || pausing) {
-      return;
+      return null;
     }
     if (state.needsPage()) {
       readPageAfterPause(state); // Delivery resumes when the page arrives.
-      return;
+      return null;
     }
     if (ofWholeState != null && state.isOneUnreadPage()) {
       List<LeaseEvent> whole = wholeState(state);
-      deliver(() -> ofWholeState.accept(whole));
-      return;
+      return delivery(AWAITED, () -> ofWholeState.accept(whole));
     }
     List<LeaseEvent> events = nextEvents(state);
-    if (!events.isEmpty()) {
-      deliver(() -> events.forEach(this::notifyObserver));
-    }
+    boolean hasMore = events.size() == EVENTS_PER_TASK || state.needsPage();
+    return events.isEmpty()
+        ? null
+        : delivery(hasMore ? AWAITED : RUNNING, () -> events.forEach(this::notifyObserver));
   }
 
-  private void deliver(Runnable task) {
-    delivering = true;
-    runtime
-        .callbacks()
-        .execute(() -> {
-          try {
-            task.run();
-          } finally {
-            runtime.run(() -> {
-              delivering = false;
-              deliverNext();
-            });
-          }
-        });
+  private Runnable delivery(int phase, Runnable task) {
+    delivery.set(phase);
+    return () -> {
+      try {
+        task.run();
+      } finally {
+        if (delivery.getAndSet(IDLE) == AWAITED) {
+          runtime.run(this::deliverNext);
+        }
+      }
+    };
   }
 
   private void notifyObserver(LeaseEvent event) {
@@ -348,31 +348,5 @@ final class LeaseWatch implements LeaseStore.Watcher {
     if (retry != null) {
       retry.cancel();
     }
-  }
-
-  private static @Nullable LeaseEvent leaseEvent(Event event) {
-    return switch (event) {
-      case Event.Granted granted ->
-          new LeaseEvent(
-              LeaseEvent.Kind.GRANTED,
-              granted.name(),
-              granted.holder().owner(),
-              granted.holder().node(),
-              granted.token(),
-              granted.value());
-      case Event.Released released ->
-          of(LeaseEvent.Kind.RELEASED, released.name(), event, released.token());
-      case Event.Expired expired ->
-          of(LeaseEvent.Kind.EXPIRED, expired.name(), event, expired.token());
-      case Event.TakenOver takenOver ->
-          of(LeaseEvent.Kind.TAKEN_OVER, takenOver.name(), event, takenOver.token());
-      case Event.Revoked revoked ->
-          of(LeaseEvent.Kind.REVOKED, revoked.name(), event, revoked.token());
-      default -> null;
-    };
-  }
-
-  private static LeaseEvent of(LeaseEvent.Kind kind, String name, Event event, long token) {
-    return new LeaseEvent(kind, name, event.holder().owner(), event.holder().node(), token, "");
   }
 }

@@ -39,6 +39,7 @@ final class RaftInspector implements LeaseInspector, AcquireAndList, RemoteQueue
 
   private final ClientContext client;
   private final Transport transport;
+  private final WatchGroups watches;
   private final Map<LeaseWatch, String> suspended = new ConcurrentHashMap<>();
 
   private volatile boolean readFailed;
@@ -46,6 +47,7 @@ final class RaftInspector implements LeaseInspector, AcquireAndList, RemoteQueue
   RaftInspector(ClientContext client, Transport transport) {
     this.client = client;
     this.transport = transport;
+    this.watches = new WatchGroups(client.runtime(), transport);
   }
 
   @Override
@@ -144,7 +146,7 @@ final class RaftInspector implements LeaseInspector, AcquireAndList, RemoteQueue
 
   private Subscription startWatch(NameFilter leases, Consumer<LeaseEvent> observer) {
     Arguments.checkNotNull("observer", observer);
-    return new LeaseWatch(client, leases, observer, suspended).start(transport);
+    return watches.start(leases, new LeaseWatch(client, leases, observer, suspended));
   }
 
   Optional<String> deniedWatch() {
