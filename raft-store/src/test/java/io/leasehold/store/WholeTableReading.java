@@ -11,6 +11,8 @@ import io.leasehold.store.core.SessionId;
 import io.leasehold.store.protocol.LeaseReading;
 import io.leasehold.store.protocol.LeaseStore;
 import io.leasehold.store.protocol.LeaseStore.Moment;
+import io.leasehold.store.protocol.codec.ClientCodec;
+import io.leasehold.store.protocol.proto.ClientProtos.LeasePage;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,12 +33,9 @@ public interface WholeTableReading extends LeaseStore.Reading {
   }
 
   @Override
-  default Moment pageAcross(List<String> prefixes, String after, int limit) {
-    if (prefixes.size() == 1) {
-      return page(prefixes.getFirst(), after, limit);
-    }
+  default LeasePage pageAcross(List<String> prefixes, String after, int limit) {
     Moment rest = page("", after, Integer.MAX_VALUE);
-    return new Moment(
+    return ClientCodec.toProto(
         rest.index(),
         rest.leases().stream()
             .filter(each -> prefixes.stream().anyMatch(each.lease().name()::startsWith))

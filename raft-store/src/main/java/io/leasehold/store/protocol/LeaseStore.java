@@ -15,6 +15,7 @@ import io.leasehold.store.core.ClaimPage;
 import io.leasehold.store.core.Event;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.store.member.StoreNode;
+import io.leasehold.store.protocol.proto.ClientProtos.LeasePage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -240,11 +241,11 @@ public interface LeaseStore {
     Moment page(String prefix, String after, int limit);
 
     /**
-     * Like {@link #page}, for several prefixes at one index.
+     * Like {@link #page}, for several prefixes at one index, in the form of the client protocol.
      *
      * @param prefixes in {@link LeaseInspector#NAME_ORDER}; none may start with another
      */
-    Moment pageAcross(List<String> prefixes, String after, int limit);
+    LeasePage pageAcross(List<String> prefixes, String after, int limit);
 
     /**
      * Returns one page of a session's claims.
@@ -257,7 +258,7 @@ public interface LeaseStore {
     /** Returns one lease's checkpoint, or none. */
     CheckpointPage findCheckpoint(String name);
 
-    /** Like {@link #pageAcross}, for checkpoints. */
+    /** Like {@link #page}, for the checkpoints under {@linkplain #pageAcross several prefixes}. */
     CheckpointPage checkpoints(List<String> prefixes, String after, int limit);
   }
 

@@ -14,8 +14,8 @@ import io.leasehold.store.protocol.LeaseReading;
 import io.leasehold.store.protocol.LeaseStore.Moment;
 import io.leasehold.store.protocol.LeaseStore.Reading;
 import io.leasehold.store.protocol.ProposeException;
+import io.leasehold.store.protocol.proto.ClientProtos.LeasePage;
 import io.leasehold.time.Timer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -146,14 +146,8 @@ final class ReplicaReads {
     }
 
     @Override
-    public Moment pageAcross(List<String> prefixes, String after, int limit) {
-      return read(view -> {
-        List<LeaseReading> rows = new ArrayList<>();
-        for (int i = 0; i < prefixes.size() && rows.size() < limit; i++) {
-          rows.addAll(view.page(prefixes.get(i), after, limit - rows.size()));
-        }
-        return rows;
-      });
+    public LeasePage pageAcross(List<String> prefixes, String after, int limit) {
+      return readAndClose(open(), view -> view.encodedPage(prefixes, after, limit));
     }
 
     @Override

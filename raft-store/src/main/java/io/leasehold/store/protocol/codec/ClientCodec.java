@@ -19,6 +19,7 @@ import io.leasehold.store.protocol.proto.EventProto;
 import java.util.List;
 import java.util.Optional;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
  * Converts the events and read results of {@code client.proto}. Decoding throws an unchecked
@@ -37,15 +38,26 @@ public final class ClientCodec {
   public static LeasePage toProto(long index, List<LeaseReading> leases) {
     LeasePage.Builder page = LeasePage.newBuilder().setIndex(index);
     for (LeaseReading reading : leases) {
-      HeldLease lease = reading.withoutQueue().lease();
-      page.addLeases(
-          LeasePage.Lease.newBuilder()
-              .setName(lease.name())
-              .setRow(ByteString.copyFrom(ROWS.encode(lease)))
-              .setWaiters(reading.waiters())
-              .setRemainingNanos(reading.remainingNanos()));
+      LeaseReading brief = reading.withoutQueue();
+      page.addLeases(toProto(brief, ROWS.encode(brief.lease())));
     }
     return page.build();
+  }
+
+  /**
+   * Converts a lease without encoding it again, unless it has a queue to omit.
+   *
+   * @param row the lease's stored row, which must not change afterwards
+   */
+  public static LeasePage.Lease toProto(LeaseReading reading, byte[] row) {
+    HeldLease lease = reading.lease();
+    byte[] sent = lease.queue().isEmpty() ? row : ROWS.encode(lease.withQueue(List.of()));
+    return LeasePage.Lease.newBuilder()
+        .setNameBytes(ByteString.copyFromUtf8(lease.name()))
+        .setRow(UnsafeByteOperations.unsafeWrap(sent))
+        .setWaiters(reading.waiters())
+        .setRemainingNanos(reading.remainingNanos())
+        .build();
   }
 
   public static ClaimList toProto(ClaimPage page) {

@@ -151,6 +151,11 @@ public final class RowCodec {
   }
 
   public HeldLease lease(String name, byte[] value) {
+    HeldLease plain = PlainRows.decode(name, value);
+    return plain != null ? plain : leaseGenerated(name, value);
+  }
+
+  static HeldLease leaseGenerated(String name, byte[] value) {
     return decoded(() -> {
       LeaseRowProto row = LeaseRowProto.parseFrom(value);
       Fields.requireKnown(row);

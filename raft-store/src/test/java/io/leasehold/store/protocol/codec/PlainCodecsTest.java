@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.core.Command;
+import io.leasehold.store.core.HeldLease;
+import io.leasehold.store.core.Holder;
 import io.leasehold.store.core.Limits;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.Seeds;
 import io.leasehold.store.core.SessionId;
+import io.leasehold.store.core.Waiter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.stream.LongStream;
@@ -20,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Compares the codecs for plain batches and replies with the generated code. */
+/** Compares the codecs for plain batches, replies and rows with the generated code. */
 final class PlainCodecsTest {
 
   private static final int COMMANDS_MAX = 4;
@@ -72,6 +76,36 @@ final class PlainCodecsTest {
       assertThat(PlainReplies.encode(reply)).isEqualTo(bytes);
       assertThat(PlainReplies.decode(ByteString.copyFrom(bytes))).isEqualTo(reply);
       assertSame(variants(bytes, random), replies::decode, ReplyCodec::decodeGenerated);
+    }
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void leaseRowsMatchTheGeneratedCodeInResultsAndErrors(long seed) {
+    Random random = new Random(seed);
+    RowCodec rows = new RowCodec();
+    for (int i = 0; i < 200; i++) {
+      Holder holder =
+          new Holder(new SessionId(number(random), number(random)), text(random), text(random));
+      boolean revoked = random.nextInt(8) == 0;
+      boolean queued = random.nextInt(8) == 0;
+      HeldLease lease =
+          new HeldLease(
+              "n",
+              holder,
+              number(random),
+              number(random),
+              number(random),
+              revoked ? OptionalLong.of(number(random)) : OptionalLong.empty(),
+              queued ? List.of(new Waiter(holder, 1, 2, "")) : List.of(),
+              text(random));
+      byte[] bytes = rows.encode(lease);
+
+      assertThat(PlainRows.decode("n", bytes)).isEqualTo(revoked || queued ? null : lease);
+      assertSame(
+          variants(bytes, random),
+          row -> rows.lease("n", row.toByteArray()),
+          row -> RowCodec.leaseGenerated("n", row.toByteArray()));
     }
   }
 
@@ -127,7 +161,7 @@ final class PlainCodecsTest {
   private static Object resultOrError(Function<ByteString, ?> decoder, ByteString input) {
     try {
       return decoder.apply(input);
-    } catch (MalformedBatchException | MalformedReplyException e) {
+    } catch (MalformedBatchException | MalformedReplyException | MalformedRowException e) {
       return e.toString();
     }
   }

@@ -13,6 +13,7 @@ import io.leasehold.store.protocol.LeaseStore;
 import io.leasehold.store.protocol.Work;
 import io.leasehold.store.protocol.codec.ClientCodec;
 import io.leasehold.store.protocol.proto.ClientProtos.Failure;
+import io.leasehold.store.protocol.proto.ClientProtos.LeasePage;
 import io.leasehold.store.protocol.proto.ClientProtos.Read;
 import io.leasehold.store.protocol.proto.ClientProtos.Response;
 import java.util.ArrayDeque;
@@ -194,14 +195,15 @@ final class ClientReads {
 
   private Response.Builder find(String name, LeaseStore.Reading table) {
     if (policy.names().contains(name)) {
-      return leases(table.find(name));
+      LeaseStore.Moment found = table.find(name);
+      return leases(ClientCodec.toProto(found.index(), found.leases()));
     }
     if (!name.equals(Placeholders.PROBED_LEASE)) {
       return denied("read lease " + Quoted.text(name));
     }
     return policy.names().isEmpty()
         ? denied("use any lease")
-        : leases(new LeaseStore.Moment(table.find(name).index(), List.of()));
+        : leases(ClientCodec.toProto(table.find(name).index(), List.of()));
   }
 
   private Response.Builder page(Read.Page page, LeaseStore.Reading table) {
@@ -270,10 +272,10 @@ final class ClientReads {
                 Failure.Code.INVALID, "the page size must be 1 to %s: %s".formatted(max, limit)));
   }
 
-  private static Response.Builder leases(LeaseStore.Moment moment) {
-    return moment.leases().size() > ClientProtocol.ROWS_MAX
+  private static Response.Builder leases(LeasePage page) {
+    return page.getLeasesCount() > ClientProtocol.ROWS_MAX
         ? tooLarge()
-        : Response.newBuilder().setLeases(ClientCodec.toProto(moment.index(), moment.leases()));
+        : Response.newBuilder().setLeases(page);
   }
 
   private static Response.Builder tooLarge() {

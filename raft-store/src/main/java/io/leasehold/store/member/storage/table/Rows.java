@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -98,31 +99,39 @@ final class Rows {
   }
 
   void leases(Predicate<HeldLease> visitor) {
-    leases("", "", visitor);
+    leases("", "", (lease, _) -> visitor.test(lease));
   }
 
   /**
-   * Visits the leases with a prefix after a name in UTF-8 byte order, until the visitor returns
-   * false.
+   * Visits the leases with a prefix after a name in UTF-8 byte order, each with its stored row,
+   * until the visitor returns false.
    */
-  void leases(String prefix, String after, Predicate<HeldLease> visitor) {
+  void leases(String prefix, String after, BiPredicate<HeldLease, byte[]> visitor) {
     byName(KeyLayout.lease(prefix), KeyLayout.lease(after), ROWS::lease, visitor);
   }
 
-  /** Like {@link #leases(String, String, Predicate)}, for checkpoints. */
+  /** Like {@link #leases(String, String, BiPredicate)}, for checkpoints. */
   void checkpoints(String prefix, String after, Predicate<StoredCheckpoint> visitor) {
-    byName(KeyLayout.checkpoint(prefix), KeyLayout.checkpoint(after), ROWS::checkpoint, visitor);
+    byName(
+        KeyLayout.checkpoint(prefix),
+        KeyLayout.checkpoint(after),
+        ROWS::checkpoint,
+        (checkpoint, _) -> visitor.test(checkpoint));
   }
 
   private <T> void byName(
-      byte[] first, byte[] after, BiFunction<String, byte[], T> decoding, Predicate<T> visitor) {
+      byte[] first,
+      byte[] after,
+      BiFunction<String, byte[], T> decoding,
+      BiPredicate<T, byte[]> visitor) {
     byte[] next = KeyLayout.successor(after);
     database.scan(
         view,
         first,
         Arrays.compareUnsigned(first, next) > 0 ? first : next,
         (key, value) ->
-            visitor.test(decoded(key, value, v -> decoding.apply(KeyLayout.leaseName(key), v))));
+            visitor.test(
+                decoded(key, value, v -> decoding.apply(KeyLayout.leaseName(key), v)), value));
   }
 
   void leaseNames(Consumer<String> visitor) {

@@ -11,7 +11,9 @@ import io.leasehold.store.core.SessionId;
 import io.leasehold.store.core.StoreState;
 import io.leasehold.store.core.StoredCheckpoint;
 import io.leasehold.store.protocol.LeaseReading;
+import io.leasehold.store.protocol.codec.ClientCodec;
 import io.leasehold.store.protocol.codec.RowCodec;
+import io.leasehold.store.protocol.proto.ClientProtos.LeasePage;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -21,7 +23,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /**
  * A consistent view of the table at one index. Reads synchronously; not thread-safe. Close it
@@ -62,7 +65,7 @@ public final class TableReader implements ExpiryView, AutoCloseable {
 
   /** Returns all held leases, ordered by the UTF-8 bytes of their names. */
   public List<LeaseReading> leases() {
-    return scan("", "", Integer.MAX_VALUE, reading -> reading);
+    return scan(List.of(""), "", Integer.MAX_VALUE, (reading, _) -> reading);
   }
 
   /**
@@ -70,24 +73,33 @@ public final class TableReader implements ExpiryView, AutoCloseable {
    * Omits the queues, which can take over a megabyte each.
    */
   public List<LeaseReading> page(String prefix, String after, int limit) {
-    return scan(prefix, after, limit, LeaseReading::withoutQueue);
+    return scan(List.of(prefix), after, limit, (reading, _) -> reading.withoutQueue());
   }
 
-  private List<LeaseReading> scan(
-      String prefix, String after, int limit, UnaryOperator<LeaseReading> trim) {
+  /** Like {@link #page}, for ordered prefixes, in the form of the client protocol. */
+  public LeasePage encodedPage(List<String> prefixes, String after, int limit) {
+    return LeasePage.newBuilder()
+        .setIndex(appliedIndex())
+        .addAllLeases(scan(prefixes, after, limit, ClientCodec::toProto))
+        .build();
+  }
+
+  private <T> List<T> scan(
+      List<String> prefixes, String after, int limit, BiFunction<LeaseReading, byte[], T> form) {
     Map<SessionId, Optional<Session>> sessions = new HashMap<>();
-    List<LeaseReading> readings = new ArrayList<>();
-    rows.leases(
-        prefix,
-        after,
-        lease -> {
-          readings.add(
-              trim.apply(
-                  reading(
-                      lease, sessions.computeIfAbsent(lease.holder().session(), rows::session))));
-          return readings.size() < limit;
-        });
-    return readings;
+    Function<SessionId, Optional<Session>> read = rows::session;
+    List<T> found = new ArrayList<>();
+    for (int i = 0; i < prefixes.size() && found.size() < limit; i++) {
+      rows.leases(
+          prefixes.get(i),
+          after,
+          (lease, row) -> {
+            Optional<Session> session = sessions.computeIfAbsent(lease.holder().session(), read);
+            found.add(form.apply(reading(lease, session), row));
+            return found.size() < limit;
+          });
+    }
+    return found;
   }
 
   /** Returns the claims of a session that follow a cursor, up to a positive limit. */

@@ -12,6 +12,7 @@ import io.leasehold.store.core.StoreState;
 import io.leasehold.store.core.StoredCheckpoint;
 import io.leasehold.store.core.Waiter;
 import io.leasehold.store.protocol.LeaseReading;
+import io.leasehold.store.protocol.codec.ClientCodec;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -88,6 +89,30 @@ final class ValueRowsTest {
       }
     }
     assertThat(digests).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void encodedPageEqualsTheEncodingOfTheDecodedLeases() {
+    write(
+        new Change.PutSession(new Session(HOLDER.session(), "n1", 1, 1, 0, 1, 0, false)),
+        new Change.PutLease(named("a/plain", OptionalLong.empty())),
+        new Change.PutLease(named("a/\u00fcber", OptionalLong.of(7))),
+        new Change.PutLease(named("b/other", OptionalLong.empty())),
+        new Change.PutLease(lease("holder", 3)),
+        new Change.PutLease(named("printer/2", OptionalLong.empty())));
+
+    try (RocksLeaseTable table = RocksLeaseTable.open(folder);
+        TableReader reader = table.reader()) {
+      List<LeaseReading> all = reader.leases();
+      assertThat(reader.encodedPage(List.of("a/", "print"), "", 3))
+          .isEqualTo(ClientCodec.toProto(6, List.of(all.get(0), all.get(1), all.get(3))));
+      assertThat(reader.encodedPage(List.of("a/", "b/"), "a/plain", 9))
+          .isEqualTo(ClientCodec.toProto(6, all.subList(1, 3)));
+    }
+  }
+
+  private static HeldLease named(String name, OptionalLong revokedExpiry) {
+    return new HeldLease(name, HOLDER, 2, 3, 4, revokedExpiry, List.of(), "");
   }
 
   @Test
