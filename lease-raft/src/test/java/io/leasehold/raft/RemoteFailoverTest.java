@@ -475,15 +475,24 @@ final class RemoteFailoverTest {
             "firewalled:1: timed out without a response");
   }
 
-  @Test
-  void listsLongerThanAChunkAreComplete() {
+  @ParameterizedTest
+  @CsvSource({"0, 500 2000 2000", "1024, 500 500 500 500 500 500"})
+  void longListsAreCompleteAndShortRowsTakeFewerReads(int valueBytes, String limits) {
     RemoteLeases client = members.connect("n1:1");
-    IntStream.range(0, 1_100).forEach(_ -> held(client, TTL));
+    IntStream.range(0, 2_600)
+        .mapToObj(i -> LeaseSettings.of("n" + i, "a", TTL).withValue("v".repeat(valueBytes)))
+        .map(settings -> client.lease(settings).acquire())
+        .toList()
+        .forEach(members::result);
 
     List<String> all =
         members.result(client.inspector().list()).stream().map(LeaseStatus::name).toList();
 
-    assertThat(all).hasSize(1_100).isSorted().doesNotHaveDuplicates();
+    assertThat(all).hasSize(2_600).isSorted().doesNotHaveDuplicates();
+    assertThat(members.requests)
+        .filteredOn(request -> request.getRead().hasPage())
+        .map(request -> String.valueOf(request.getRead().getPage().getLimit()))
+        .containsExactly(limits.split(" "));
     assertThat(members.result(client.inspector().list("", 501)))
         .extracting(LeaseStatus::name)
         .isEqualTo(all.subList(0, 501));

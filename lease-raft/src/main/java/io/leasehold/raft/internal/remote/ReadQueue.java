@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReadQueue {
 
-  /** The rows that unanswered reads may return: two pages, or 100 small reads. */
+  /** No read is sent while unanswered ones may return this many rows, as 100 small reads do. */
   private static final int ROWS_IN_FLIGHT_MAX = 1_000;
 
   private static final int ROWS_PER_READ_MIN = 10;
