@@ -267,7 +267,10 @@ public final class LeaseSemaphore {
         };
     Subscription place = queue.join(call, SlotTurns.request(permits), request);
     return first.thenCompose(granted -> {
-      queue.remote().deferRelease(granted.turn().ticket());
+      // Without waiters, a lingering ticket would send newcomers into the queue.
+      if (queue.remote().hasWaiters(queue.prefix())) {
+        queue.remote().deferRelease(granted.turn().ticket());
+      }
       place.close();
       return keep(call, granted.lease(), granted.turn().slot());
     });

@@ -122,28 +122,41 @@ final class RemoteWaitersTest {
 
   @Test
   void shortWorkReleasesItsTicketAndPermitInOneEntry() {
-    var calls = callInTurn(2, 1);
-    var released = calls.getLast().thenCompose(HeldLease::release);
+    var calls = callInTurn(3, 1);
+    var size = calls.get(1).thenCompose(HeldLease::release).thenApply(_ -> group.log().size());
     long entries = group.log().size();
 
     var _ = calls.getFirst().join().release();
-    advanceUntil(released::isDone);
+    advanceUntil(size::isDone);
 
-    assertThat(group.log().size() - entries).as("a release, a grant and a release").isEqualTo(3);
-    assertThat(group.leaderTable().leases()).isEmpty();
+    assertThat(size.join() - entries).as("a release, a grant and a release").isEqualTo(3);
   }
 
   @Test
-  void longWorkDoesNotKeepItsTicket() {
+  void lastWaiterReleasesItsTicketWithoutDelay() {
     var calls = callInTurn(2, 1);
+    var served = calls.getLast();
 
     var _ = calls.getFirst().join().release();
-    advanceUntil(calls.getLast()::isDone);
-    world.advance(Duration.ofMillis(30));
+    for (int i = 0; i < 1_000 && !served.isDone(); i++) {
+      world.advance(Duration.ofMillis(1));
+    }
+    world.advance(Duration.ofMillis(5));
 
     assertThat(group.leaderTable().leases())
         .map(it -> it.lease().name())
         .containsExactly(SETTINGS.name() + "/permits/0");
+  }
+
+  @Test
+  void longWorkDoesNotKeepItsTicket() {
+    var calls = callInTurn(3, 1);
+
+    var _ = calls.getFirst().join().release();
+    advanceUntil(calls.get(1)::isDone);
+    world.advance(Duration.ofMillis(30));
+
+    assertThat(group.leaderTable().leases()).as("a permit and the waiter's ticket").hasSize(2);
   }
 
   @Test

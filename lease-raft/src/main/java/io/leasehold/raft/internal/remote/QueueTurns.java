@@ -1,5 +1,8 @@
 package io.leasehold.raft.internal.remote;
 
+import org.jspecify.annotations.Nullable;
+import io.leasehold.internal.concurrent.Futures;
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.Subscription;
 import io.leasehold.internal.queue.TurnListener;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
@@ -25,6 +28,8 @@ final class QueueTurns {
   private static final QueuedLogger LOG = QueuedLogger.of(QueueTurns.class);
 
   private static final Duration RETRY = Duration.ofMillis(500);
+
+  private static final int FAILURES_BEFORE_WARNING = 10;
 
   /** How long the member's report of waiters counts. */
   private static final long REPORT_NANOS = 1_000_000_000L;
@@ -99,6 +104,7 @@ final class QueueTurns {
     private final Runnable declined;
     private Timer.Cancellable retry = () -> {};
     private boolean hadTurn;
+    private long failures;
 
     /** Only the response to the latest request counts, and none after the end. */
     private long round;
@@ -128,7 +134,7 @@ final class QueueTurns {
               return;
             }
             if (followed == null) {
-              LOG.debug("A waiter could not ask for its turn; retrying", failure);
+              logFailure(failure);
               retry = runtime.after(RETRY, this::ask);
             } else if (!followed) {
               end();
@@ -137,6 +143,17 @@ final class QueueTurns {
               reported(ticket.queue(), true);
             }
           });
+    }
+
+    private void logFailure(@Nullable Throwable failure) {
+      if (++failures == FAILURES_BEFORE_WARNING) {
+        LOG.warn(
+            "A waiter of {} cannot ask for its turn, and delays later waiters until it can: {}",
+            Quoted.text(ticket.queue()),
+            failure == null ? "" : Futures.unwrap(failure).getMessage());
+      } else {
+        LOG.debug("A waiter could not ask for its turn; retrying", failure);
+      }
     }
 
     void receive(Turn turn) {
