@@ -497,4 +497,21 @@ final class RemoteFailoverTest {
         .extracting(LeaseStatus::name)
         .isEqualTo(all.subList(0, 501));
   }
+
+  @Test
+  void longPageLeavesRoomForALookup() {
+    RemoteLeases client = members.connect("n1:1");
+    IntStream.range(0, 600).forEach(i -> members.held(client, "n" + i, TTL));
+    members.queryTime = Duration.ofMillis(200);
+    var _ = client.inspector().list();
+    members.time.advance(Duration.ofMillis(250));
+
+    var _ = client.inspector().find("n1");
+    members.time.advance(Duration.ofMillis(50));
+
+    assertThat(members.requests)
+        .filteredOn(request -> request.getRead().hasPage() || request.getRead().hasFind())
+        .map(request -> request.getRead().getPage().getLimit())
+        .containsExactly(500, 2_000, 0);
+  }
 }

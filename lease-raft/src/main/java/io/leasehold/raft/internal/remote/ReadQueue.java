@@ -40,6 +40,9 @@ final class ReadQueue {
 
   private static final int ROWS_PER_READ_MIN = 10;
 
+  /** A longer page has shorter rows. It counts as this many, so that it leaves room for lookups. */
+  private static final int ROWS_PER_PAGE_MAX = ROWS_IN_FLIGHT_MAX / 2;
+
   /**
    * The limit on identical queries in flight. Further ones wait, and then share one request. A
    * member runs a client's queries one at a time, so the callers of a busy lock would otherwise
@@ -165,7 +168,7 @@ final class ReadQueue {
       this.rows =
           Math.max(
               ROWS_PER_READ_MIN,
-              query.getPage().getLimit()
+              Math.min(query.getPage().getLimit(), ROWS_PER_PAGE_MAX)
                   + query.getClaims().getLimit()
                   + query.getCheckpointPage().getLimit());
     }

@@ -40,8 +40,8 @@ record RemoteView(ReadQueue reads, Transport.Barrier barrier) implements Transpo
 
     static Chunk of(Response response) {
       List<LeasePage.Lease> rows = response.getLeases().getLeasesList();
-      int fitting =
-          rows.isEmpty() ? 0 : CHUNK_BYTES / Math.max(1, rows.getLast().getSerializedSize());
+      int longest = rows.stream().mapToInt(LeasePage.Lease::getSerializedSize).reduce(1, Math::max);
+      int fitting = CHUNK_BYTES / longest;
       return new Chunk(
           RemoteView.moment(response), Math.clamp(fitting, CHUNK_ROWS, CHUNK_ROWS_MAX));
     }
