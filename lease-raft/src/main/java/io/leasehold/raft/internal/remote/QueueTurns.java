@@ -1,10 +1,9 @@
 package io.leasehold.raft.internal.remote;
 
-import org.jspecify.annotations.Nullable;
-import io.leasehold.internal.concurrent.Futures;
-import io.leasehold.internal.text.Quoted;
 import io.leasehold.Subscription;
+import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.internal.queue.TurnListener;
+import io.leasehold.internal.text.Quoted;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.store.logging.QueuedLogger;
@@ -17,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the member for the turns of this client's tickets, and again whenever one may have been

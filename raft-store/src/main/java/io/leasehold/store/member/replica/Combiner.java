@@ -239,7 +239,8 @@ public final class Combiner implements LeaseStore.Watcher {
       }
       long now = ticker.nanos();
       long latest = now + (delay.isNegative() ? 0 : delay.toNanos());
-      queued.add(request, latest, isActive(batch, delay), busySessions.streak(request.session(), now));
+      queued.add(
+          request, latest, isActive(batch, delay), busySessions.streak(request.session(), now));
       due = takeIfDue();
     }
     send(full);
