@@ -7,6 +7,7 @@ import static io.leasehold.harness.neighbours.Call.Trait.IN_SESSION;
 
 import io.leasehold.harness.neighbours.Call.Trait;
 import io.leasehold.harness.neighbours.Call.Turn;
+import io.leasehold.internal.queue.QueueLayout;
 import io.leasehold.store.Member;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Command;
@@ -131,6 +132,7 @@ final class Calls {
             "checkpoints",
             _ -> read(Read.newBuilder().setCheckpointPage(Read.Page.newBuilder().setLimit(1_000)))),
         client("claims", turn -> claims(turn.sessions().id(0)), IN_SESSION),
+        client("follow", Calls::follow),
         client("watch", turn -> Request.newBuilder().setWatch(watch(turn)), ACCUMULATES),
         client("unwatch", turn -> Request.newBuilder().setUnwatch(watch(turn))),
         client("ping", _ -> Request.newBuilder().setPing(Ping.getDefaultInstance())));
@@ -172,6 +174,12 @@ final class Calls {
     return turn.count() % 2 == 0
         ? open(session)
         : propose(session, FIRST_SEQUENCE, List.of(new Command.CloseSession()));
+  }
+
+  /** Names a new queue each time, which the member has to read. */
+  private static Request.Builder follow(Turn turn) {
+    String queue = QueueLayout.ofSemaphore("neighbour-queue-" + turn.serial()).prefix();
+    return read(Read.newBuilder().setFollow(Read.Follow.newBuilder().setQueue(queue).setTicket(1)));
   }
 
   private static List<Command> acquires(Turn turn) {
