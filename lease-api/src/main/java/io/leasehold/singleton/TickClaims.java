@@ -32,6 +32,9 @@ final class TickClaims {
   /** Well above the 103 claims of a job with the shortest period. */
   private static final int LISTED_MAX = 1_000;
 
+  /** Most jobs have no claim. A member serves so short a page as a lookup, not as a listing. */
+  private static final int LISTED_FIRST = 16;
+
   /** Lease time pauses while the store is down. Another period's numbers are further off. */
   private static final Duration OWN_CLAIM_AGE_MAX = Duration.ofDays(30);
 
@@ -75,7 +78,11 @@ final class TickClaims {
   CompletionStage<List<LeaseStatus>> live() {
     String prefix = Ticks.claimPrefix(job.name());
     return CompletableFuture.completedFuture(provider)
-        .thenCompose(it -> it.inspector().listPrefix(prefix, "", LISTED_MAX))
+        .thenCompose(it -> it.inspector().listPrefix(prefix, "", LISTED_FIRST))
+        .thenCompose(first ->
+            first.size() < LISTED_FIRST
+                ? CompletableFuture.completedFuture(first)
+                : provider.inspector().listPrefix(prefix, "", LISTED_MAX))
         .exceptionally(failure ->
             switch (Futures.unwrap(failure)) {
               case LeaseDeniedException _, UnsupportedOperationException _ -> List.of();

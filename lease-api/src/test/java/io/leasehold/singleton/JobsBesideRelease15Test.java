@@ -73,6 +73,18 @@ final class JobsBesideRelease15Test extends DeployedJobBase {
     assertThat(log.onlyMessage()).contains("01:00:00Z", "release 15");
   }
 
+  @Test
+  void latestOfManyClaimsIsHonoured() {
+    time.advance(ofHours(29).plusMinutes(5));
+    for (int tick = 10; tick <= 29; tick++) {
+      var claim = cluster.node("old").timedLease(name + "/tick/" + tick, "old#tick").orElseThrow();
+      assertThat(claim.acquire(ofHours(1))).isCompletedWithValue(true);
+    }
+    deploy("a", true, HOURLY);
+    time.advance(ofHours(1));
+    assertThat(ticks).containsExactly(30 * 60L);
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void successWhoseClaimFailedIsPassedOnByTheNextGrant(boolean upgradedMeanwhile) {
