@@ -45,8 +45,8 @@ final class ReadQueue {
 
   /**
    * The limit on identical queries in flight. Further ones wait, and then share one request. A
-   * member runs a client's queries one at a time, so the callers of a busy lock would otherwise
-   * queue faster than a slow member responds.
+   * member runs a client's queries in sequence, so the callers of a busy lock would otherwise queue
+   * faster than a slow member responds.
    */
   private static final int EQUAL_IN_FLIGHT_MAX = 2;
 

@@ -17,15 +17,17 @@ import io.leasehold.store.protocol.proto.ClientProtos.LeasePage;
 import io.leasehold.store.protocol.proto.ClientProtos.Read;
 import io.leasehold.store.protocol.proto.ClientProtos.Response;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Serves one client's reads. Its listings, and its other queries, run one at a time, and only while
- * it consumes responses, so clients share the reader thread fairly. Confined to the port's thread.
+ * Serves one client's reads. Its listings run one at a time, and its lookups one group at a time.
+ * Both run only while it consumes responses, so clients share the reader thread fairly. Confined to
+ * the port's thread.
  */
 final class ClientReads {
 
@@ -34,18 +36,30 @@ final class ClientReads {
 
   private static final int LOOKUP_ROWS_MAX = 16;
 
+  /** The lookups of a group share two thread switches and a write to the socket. */
+  static final int GROUP_LOOKUPS_MAX = 32;
+
+  /** A group ends once its responses have this size. */
+  static final int GROUP_BYTES = 64 << 10;
+
   private final PortContext port;
   private final CommandPolicy policy;
   private final ClientWork work;
   private final ProposalOrder proposals;
   private final FollowedQueues queues;
   private final Outbound out;
-  private final Queries listings = new Queries();
+  private final Queries listings = new Queries(1, group -> startListing(group.getFirst()));
 
   /** Exempt from the budget, because probes, lock recipes and some renewals depend on them. */
-  private final Queries lookups = new Queries();
+  private final Queries lookups = new Queries(GROUP_LOOKUPS_MAX, this::onReader);
 
   private record Query(Read read, LeaseStore.Reading table, Consumer<Response.Builder> respond) {}
+
+  private interface Runner {
+
+    /** Completes on the port's thread, with the responses to one or more leading queries. */
+    CompletableFuture<List<Response.Builder>> start(List<Query> group);
+  }
 
   ClientReads(
       PortContext port,
@@ -118,8 +132,15 @@ final class ClientReads {
   }
 
   private final class Queries {
-    final Queue<Query> waiting = new ArrayDeque<>();
+    final Deque<Query> waiting = new ArrayDeque<>();
+    private final int groupMax;
+    private final Runner runner;
     private boolean running;
+
+    Queries(int groupMax, Runner runner) {
+      this.groupMax = groupMax;
+      this.runner = runner;
+    }
 
     void resume() {
       while (out.isClosed() && !waiting.isEmpty()) {
@@ -132,33 +153,53 @@ final class ClientReads {
         return;
       }
       running = true;
-      Query next = waiting.remove();
-      var _ =
-          start(next)
-              .thenAccept(response -> {
-                running = false;
-                next.respond().accept(response);
-                if (!waiting.isEmpty()) {
-                  port.loop().execute(this::resume);
-                }
-              });
+      List<Query> group = new ArrayList<>();
+      while (group.size() < groupMax && !waiting.isEmpty()) {
+        group.add(waiting.remove());
+      }
+      var _ = runner.start(group).thenAccept(responses -> finish(group, responses));
+    }
+
+    private void finish(List<Query> group, List<Response.Builder> responses) {
+      running = false;
+      group.subList(responses.size(), group.size()).reversed().forEach(waiting::addFirst);
+      for (int i = 0; i < responses.size(); i++) {
+        group.get(i).respond().accept(responses.get(i));
+      }
+      if (!waiting.isEmpty()) {
+        port.loop().execute(this::resume);
+      }
     }
   }
 
-  private CompletableFuture<Response.Builder> start(Query query) {
+  private CompletableFuture<List<Response.Builder>> startListing(Query query) {
     Read read = query.read();
     if (read.hasFollow()) {
-      return follow(read.getFollow(), query.table());
+      return follow(read.getFollow(), query.table()).thenApply(List::of);
     }
-    ClientWork.Task task =
-        () ->
-            CompletableFuture.supplyAsync(() -> run(read, query.table()), port.reader())
-                .handleAsync(
-                    (response, failure) -> failure == null ? response : Failures.of(failure),
-                    port.loop());
     StoreState store = port.backend().state();
     int rows = read.hasCheckpointPage() ? store.memory().checkpoints() : store.leases();
-    return isListing(read) ? work.admit(Work.listing(rowsOf(read), rows), task) : task.get();
+    ClientWork.Task task = () -> onReader(List.of(query)).thenApply(List::getFirst);
+    return work.admit(Work.listing(rowsOf(read), rows), task).thenApply(List::of);
+  }
+
+  private CompletableFuture<List<Response.Builder>> onReader(List<Query> group) {
+    return CompletableFuture.supplyAsync(() -> runLeading(group), port.reader())
+        .handleAsync(
+            (responses, failure) -> failure == null ? responses : List.of(Failures.of(failure)),
+            port.loop());
+  }
+
+  private List<Response.Builder> runLeading(List<Query> group) {
+    List<Response.Builder> responses = new ArrayList<>();
+    int bytes = 0;
+    while (responses.size() < group.size() && bytes < GROUP_BYTES) {
+      Response.Builder response = run(group.get(responses.size()));
+      int size = response.build().getSerializedSize();
+      responses.add(size > BYTES_MAX ? tooLarge() : response);
+      bytes += size;
+    }
+    return responses;
   }
 
   /** Only a queue's first waiter needs a listing. */
@@ -179,18 +220,22 @@ final class ClientReads {
         : work.admit(Work.listing(FollowedQueues.ROWS_MAX, port.backend().state().leases()), task);
   }
 
-  private Response.Builder run(Read read, LeaseStore.Reading table) {
-    Response.Builder response =
-        switch (read.getQueryCase()) {
-          case FIND -> find(read.getFind(), table);
-          case PAGE -> page(read.getPage(), table);
-          case CLAIMS -> claims(read.getClaims(), table);
-          case FIND_CHECKPOINT -> findCheckpoint(read.getFindCheckpoint(), table);
-          case CHECKPOINT_PAGE -> checkpointPage(read.getCheckpointPage(), table);
-          case ALL -> list("", "", ClientProtocol.ROWS_MAX + 1, table);
-          case FOLLOW, QUERY_NOT_SET -> throw new IllegalArgumentException("the read has no query");
-        };
-    return response.build().getSerializedSize() > BYTES_MAX ? tooLarge() : response;
+  private Response.Builder run(Query query) {
+    Read read = query.read();
+    LeaseStore.Reading table = query.table();
+    try {
+      return switch (read.getQueryCase()) {
+        case FIND -> find(read.getFind(), table);
+        case PAGE -> page(read.getPage(), table);
+        case CLAIMS -> claims(read.getClaims(), table);
+        case FIND_CHECKPOINT -> findCheckpoint(read.getFindCheckpoint(), table);
+        case CHECKPOINT_PAGE -> checkpointPage(read.getCheckpointPage(), table);
+        case ALL -> list("", "", ClientProtocol.ROWS_MAX + 1, table);
+        case FOLLOW, QUERY_NOT_SET -> throw new IllegalArgumentException("the read has no query");
+      };
+    } catch (RuntimeException e) {
+      return Failures.of(e);
+    }
   }
 
   private Response.Builder find(String name, LeaseStore.Reading table) {

@@ -81,6 +81,20 @@ public final class FakeMember implements Backend, WholeTableReading {
             port.pendingBytes());
   }
 
+  /** Runs the queries of later connections on this executor. */
+  void setReader(Executor reader) {
+    port =
+        new PortContext(
+            port.store(),
+            this,
+            accounts,
+            port.loop(),
+            time,
+            reader,
+            port.counter(),
+            port.pendingBytes());
+  }
+
   /** Connects a plaintext client, whose secret depends on its name. */
   public FakeClient connect(String name) {
     return connect(Optional.empty(), name);
