@@ -144,6 +144,21 @@ final class CheckpointTest {
   }
 
   @Test
+  void callersWhoseReadsSharedABatchShareTheNextOne() {
+    f.store.holdProposals();
+    var _ = checkpoint.readAsync();
+    var _ = checkpoint.readAsync();
+    var _ = inspector.find(PRINTER);
+    f.store.next().applyAndRespond();
+    f.store.next().applyAndRespond();
+
+    var _ = checkpoint.readAsync();
+    assertThat(f.store.arrived()).isEmpty();
+    var _ = inspector.find(PRINTER);
+    assertThat(f.store.next().commands()).hasSize(2);
+  }
+
+  @Test
   void afterAReadSavesNeedNoOtherCommandAndShareABatchInOrder() {
     f.result(checkpoint.readAsync());
     f.store.holdProposals();

@@ -47,7 +47,12 @@ public final class AdminClient {
    * returned stale data on a newly partitioned leader.
    */
   public Transport.Barrier barrier(String what) {
-    Request request = new Request(Placeholders.BARRIER, what, false);
+    return sendForCaller(new Request(Placeholders.BARRIER, what, false));
+  }
+
+  /** Callers that read together tend to call again together, so the next batch waits for them. */
+  private Transport.Barrier sendForCaller(Request request) {
+    var _ = request.completion.thenRun(session::callerAnswered);
     runtime.run(request::sendRequest);
     return request.asBarrier();
   }
@@ -64,8 +69,7 @@ public final class AdminClient {
   public Transport.Barrier barrierAfterChanges(String what, String lease) {
     Request request = new Request(Placeholders.BARRIER, what, false);
     request.readsCheckpoint = lease;
-    runtime.run(request::sendRequest);
-    return request.asBarrier();
+    return sendForCaller(request);
   }
 
   /**

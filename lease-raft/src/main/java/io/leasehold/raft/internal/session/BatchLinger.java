@@ -8,8 +8,8 @@ import io.leasehold.time.Ticker;
  * <p>Callers that complete together tend to call again together. Without a delay the first would be
  * sent alone, and the rest would need a second log entry. So after several callers complete, the
  * next batch waits for as many commands, while they keep arriving and for at most as long as the
- * second entry would take. A single caller never waits. Compare PostgreSQL's {@code
- * commit_siblings} and {@code commit_delay}. Confined to the strand.
+ * second entry would take. A caller with one call at a time never waits. Compare PostgreSQL's
+ * {@code commit_siblings} and {@code commit_delay}. Confined to the strand.
  */
 final class BatchLinger {
 
