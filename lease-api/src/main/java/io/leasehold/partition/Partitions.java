@@ -80,9 +80,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A group has up to 16,384 partitions, and a worker's value up to 960 bytes. A new group of
  * 1,000 or more partitions first waits for its workers, for 4 to 20 s if it has 10,000. Later moves
- * are rate-limited, and can each leave a partition idle for one or two seconds on slow cores. Many
- * workers can need tens of seconds to learn all owners. Until then, an empty {@link #ownerOf} means
- * unknown, and no work moves away from a failing worker.
+ * are rate-limited, and can each leave a partition idle briefly. Many workers need time to learn
+ * all owners. Until then, an empty {@link #ownerOf} means unknown, and no work moves away from a
+ * failing worker.
  */
 public final class Partitions implements AutoCloseable {
 

@@ -39,10 +39,9 @@ import org.jspecify.annotations.Nullable;
  * {@code ..} is resolved before links. Outside Linux, reach a path with characters above U+FFFF
  * through a symbolic link.
  *
- * <p>On Windows, the parent's access list applies. Each process leaves an 11 MB DLL in the temp
- * directory, which a later start deletes. You can delete the data directory after a close, unless
- * the DLL was unpacked there, or an abandoned snapshot transfer keeps a file open until a garbage
- * collection.
+ * <p>On Windows, the parent's access list applies. Each process leaves a DLL in the temp directory,
+ * which a later start deletes. You can delete the data directory after a close, unless the DLL was
+ * unpacked there, or an abandoned snapshot transfer keeps a file open until a garbage collection.
  *
  * <h2>Addresses</h2>
  *

@@ -92,10 +92,10 @@ import org.jspecify.annotations.Nullable;
  * <h2>Large sessions</h2>
  *
  * <p>When a session with more than 1,000 leases closes or expires, the leader ends them gradually.
- * On two slow cores, 100,000 leases can take over half a minute, and other requests half a second
- * meanwhile. Another owner can acquire such a lease immediately, but listings and watches show it
- * as held, and queued callers wait. If a close leaves any lease to expire, the node releases the
- * others itself, and those that remain after {@code close-timeout} expire too.
+ * That can take long, and slows other requests. Another owner can acquire such a lease immediately,
+ * but listings and watches show it as held, and queued callers wait. If a close leaves any lease to
+ * expire, the node releases the others itself, and those that remain after {@code close-timeout}
+ * expire too.
  *
  * <p>If more than 100 hand-overs, revocations or expiries affect a session between two of its
  * requests, the node may have to read all its leases again. It extends no deadline during this
@@ -122,11 +122,10 @@ import org.jspecify.annotations.Nullable;
  * <h2>Redeployment</h2>
  *
  * <p>Close every member before undeploying. Netty and protobuf keep thread-locals on the threads
- * that called it, so Tomcat retains each old class loader, with tens of megabytes. To free the
- * loaders, start and close the provider on short-lived threads, and wait 5 s after closing. Any
- * other thread that called the member must end too. The native library stays loaded, which costs
- * tens of megabytes per deployment, and the JDK's caches and shared threads can hold a few old
- * loaders.
+ * that called it, so Tomcat retains each old class loader. To free the loaders, start and close the
+ * provider on short-lived threads, and wait 5 s after closing. Any other thread that called the
+ * member must end too. The native library stays loaded, which costs memory for each deployment, and
+ * the JDK's caches and shared threads can hold a few old loaders.
  *
  * <p>A servlet container may warn about Ratis' daemon threads {@code timer0} to {@code timer7}.
  * They end at a garbage collection, 5 s or more after the last member has closed.

@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * its leases, once most of the old addresses respond as the new cluster, or the old one has been
  * silent for 30 s.
  *
- * <p>The clients in one JVM share their handshake threads, so with hundreds of them a connection
+ * <p>The clients in one JVM share their handshake threads, so with many of them a connection
  * attempt can time out.
  */
 public final class RemoteLeases implements LeaseProvider {
