@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
     name = "measure",
     mixinStandardHelpOptions = true,
     description = {
-      "Runs the default parts, in about 75 minutes on two slow cores, saves their output in"
+      "Runs the default parts, which takes over an hour, saves their output in"
           + " bench/results, and rewrites the manual's tables. Other parts keep their results.",
       "Skips the parts that have a result of this commit on this machine, so run it again to resume.",
       "Exits with 1 if a part failed."

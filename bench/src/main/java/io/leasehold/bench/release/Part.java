@@ -28,6 +28,8 @@ record Part(String name, String command, int maxExitCode) {
           "newcomers-700",
           "tls-400-limited",
           "plain-3000",
+          "jobs-2000",
+          "jobs-10000",
           "rollout",
           "sick-instance");
 
