@@ -30,6 +30,8 @@ final class SelectionTest {
             "newcomers-700",
             "tls-400-limited",
             "plain-3000",
+            "jobs-2000",
+            "jobs-10000",
             "rollout",
             "sick-instance");
   }
