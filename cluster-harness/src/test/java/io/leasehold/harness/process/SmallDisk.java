@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -19,11 +20,16 @@ record SmallDisk(Path path) implements AutoCloseable {
   }
 
   void fill(int freeKilobytes) throws IOException {
-    long free = Files.getFileStore(path).getUsableSpace();
+    FileStore disk = Files.getFileStore(path);
     try (OutputStream out = Files.newOutputStream(path.resolve("ballast"))) {
       byte[] kilobyte = new byte[1 << 10];
-      for (long left = free / kilobyte.length - freeKilobytes; left > 0; left--) {
+      while (disk.getUsableSpace() / kilobyte.length > freeKilobytes) {
         out.write(kilobyte);
+      }
+    } catch (IOException e) {
+      // A running node can take the last page first.
+      if (freeKilobytes > 0 || disk.getUsableSpace() > 0) {
+        throw e;
       }
     }
   }
