@@ -10,7 +10,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.leasehold.harness.chaos.Shims;
 import io.leasehold.raft.ClusterAdmin;
+import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
+import io.leasehold.singleton.Jobs;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,6 +60,7 @@ final class ScheduledJobsIT {
     Instant zero = Instant.now().truncatedTo(ChronoUnit.HOURS);
     setClocks(zero.plus(ofMinutes(40)));
     HOSTS.forEach(this::boot);
+    awaitJobRecord();
     List<String> expected = new ArrayList<>();
     int holder = 0;
 
@@ -82,6 +85,16 @@ final class ScheduledJobsIT {
       List<String> lines = Files.readAllLines(java);
       assertThat(lines).map(line -> line.split(" ")[0]).isEqualTo(expected);
       holder = Integer.parseInt(lines.get(tick - 1).split(" n")[1]);
+    }
+  }
+
+  /** A new job owes no tick from before its start, so the clocks must not move until then. */
+  private void awaitJobRecord() {
+    try (RemoteLeases client = RemoteLeases.connect(RemoteLeasesConfig.of("shop", seeds))) {
+      await()
+          .atMost(LIMIT)
+          .ignoreExceptions()
+          .until(() -> !Jobs.of(client).list("java").toCompletableFuture().join().isEmpty());
     }
   }
 
