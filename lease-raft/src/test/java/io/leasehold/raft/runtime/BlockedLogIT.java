@@ -68,7 +68,8 @@ final class BlockedLogIT {
       for (RaftLeases node : nodes) {
         held.add(acquire(node, "held by " + node.status().node()));
       }
-      BlockedLog log = BlockedLog.at("node n1: 'job");
+      String expiry = "node n1: lease 'timed'";
+      BlockedLog log = BlockedLog.at(expiry);
 
       var timed = nodes.get(1).timedLease("timed", "job").orElseThrow();
       assertThat(join(timed.acquire(Duration.ofSeconds(1)))).isTrue();
@@ -81,7 +82,7 @@ final class BlockedLogIT {
         acquire(node, "later on " + node.status().node());
       }
       log.unblock();
-      Nodes.await("the line is written").until(() -> !log.linesWith("node n1: 'job").isEmpty());
+      Nodes.await("the line is written").until(() -> !log.linesWith(expiry).isEmpty());
       Nodes.close(nodes);
     }
   }
