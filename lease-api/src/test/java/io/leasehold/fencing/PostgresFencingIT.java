@@ -122,13 +122,14 @@ final class PostgresFencingIT extends FencingTableContract {
     assertThat(limitAfter(storeToken(8))).isEqualTo(5_000);
   }
 
+  /** These steps are in release 15's upgrading.md, to which today's page refers. */
   @Test
   void changeOverFromTheRolesLimitNeverLeavesAFencedTransactionUnlimited() throws Exception {
     String url = createUser();
     server.execute("alter role shop set idle_in_transaction_session_timeout = '5s'");
     try (Connection old = DriverManager.getConnection(url)) {
       server.execute(FencingPage.postgresTrigger());
-      executeDocumented("alter role shop reset idle_in_transaction_session_timeout");
+      server.execute("alter role shop reset idle_in_transaction_session_timeout");
 
       assertThat(numbers(old, IDLE_LIMIT_MILLIS)).containsExactly(5_000L);
     }
