@@ -9,7 +9,10 @@ import io.leasehold.partition.Partitions;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.store.Member;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -43,7 +46,7 @@ public final class CountingMemberMain {
 
   /** Runs until standard input is closed. */
   public static void main(String[] arguments) throws IOException {
-    IO.println("@hello " + ProcessHandle.current().pid() + " " + System.nanoTime());
+    System.out.println("@hello " + ProcessHandle.current().pid() + " " + System.nanoTime());
     var member =
         new CountingMemberMain(arguments[0], Integer.parseInt(arguments[1]), Path.of(arguments[4]));
     RaftLeases leases =
@@ -53,14 +56,15 @@ public final class CountingMemberMain {
     var _ =
         Partitions.builder(leases, LeaseSettings.of("feed", member.id, TTL), PARTITIONS)
             .startAsync(member::count);
-    for (String line = IO.readln(); line != null; line = IO.readln()) {
+    var requests = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    for (String line = requests.readLine(); line != null; line = requests.readLine()) {
       String response =
           member
               .execute(leases, line)
               .handle((result, failure) -> failure == null ? "ok " + result : "failed " + failure)
               .toCompletableFuture()
               .join();
-      IO.println("@" + line + " " + response.replace('\n', ' '));
+      System.out.println("@" + line + " " + response.replace('\n', ' '));
     }
     Runtime.getRuntime().halt(0);
   }
