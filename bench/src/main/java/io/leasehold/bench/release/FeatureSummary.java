@@ -20,6 +20,7 @@ record FeatureSummary(Table saved) {
           new Column("Command", OURS, "command"),
           new Column("ZooKeeper", "zookeeper", ""),
           new Column("etcd", "etcd", "remote"),
+          new Column("etcd over HTTP", "etcd", "http"),
           new Column("etcd's command", "etcd", "command"));
 
   String markdown() {

@@ -38,7 +38,7 @@ record Part(String name, String command, int maxExitCode) {
       List.of(
           of(
               "comparison-short",
-              "compare --warm-up 2m --rounds 15 --chart bench/results/comparison-short.png --rows leader-64,leader-1,spread-64,remote-64,remote-1 --stores leasehold,jgroups,zookeeper,etcd"),
+              "compare --warm-up 4m --rounds 15 --chart bench/results/comparison-short.png --rows leader-64,leader-1,spread-64,remote-64,remote-1 --stores leasehold,jgroups,zookeeper,etcd"),
           of("features", "features"),
           of("new-cluster", "compare --rows first-minute --cold-rounds 2"),
           of("kill-loopback", "faults kill --rounds 8 --subjects current,etcd"),

@@ -57,7 +57,7 @@ final class ViewsTest {
         """;
 
     assertThat(new Views(Map.of("features", result("c1", saved))).render("features"))
-        .endsWith("| queue | 300 | – | 1,230 | – | 50 | – | 900 | – | 12.5 |\n");
+        .endsWith("| queue | 300 | – | 1,230 | – | 50 | – | 900 | – | – | 12.5 |\n");
   }
 
   @Test
