@@ -1,65 +1,38 @@
 package io.leasehold;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.time.Duration.ofDays;
-import static java.time.Duration.ofHours;
-import static java.time.Duration.ofMillis;
-import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static java.util.concurrent.CompletableFuture.completedStage;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.internal.time.Ticks;
 import io.leasehold.memory.InMemoryCluster;
-import io.leasehold.singleton.InterceptedStore;
 import io.leasehold.singleton.Singleton;
-import io.leasehold.testing.RecordedClaims;
 import io.leasehold.time.VirtualTime;
 import java.io.IOException;
 import java.io.InputStream;
-import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
-import java.time.LocalTime;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
-import java.time.ZonedDateTime;
-import java.time.temporal.ChronoUnit;
-import java.time.temporal.TemporalAdjusters;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Instances of different releases repeat no tick only if they make the same claims. Release 7
- * (669351e) wrote its fixture from {@link #transcript}, and release 8 (618e7c3) from {@link
- * #calendarTranscript}.
+ * The claims of jobs' ticks, as releases 7 (669351e) and 8 (618e7c3) made them. Their store may
+ * still have some after a cold upgrade.
  */
 final class ReleasedTicksTest {
 
-  /** Just after a tick of most schedules, so that their first claim is late. */
-  private static final Instant START = Instant.parse("2026-01-01T00:00:00.250Z");
-
-  private final List<String> lines = new ArrayList<>();
-
-  @Test
-  void namesOwnersAndDurationsOfClaimsMatchRelease7() throws IOException {
-    assertThat(transcript()).isEqualTo(fixture("ticks-669351e.txt"));
-  }
-
-  @Test
-  void claimsOfCalendarsMatchRelease8AndLastAtLeastAsLong() throws IOException {
-    assertThat(calendarTranscript())
-        .zipSatisfy(fixture("calendar-618e7c3.txt"), ReleasedTicksTest::assertCovers);
-  }
-
-  private static void assertCovers(String line, String released) {
-    String[] parts = line.split(" acquire ", -1);
-    String[] releasedParts = released.split(" acquire ", -1);
-    assertThat(parts).hasSameSizeAs(releasedParts).startsWith(releasedParts[0]);
-    if (parts.length > 1) {
-      assertThat(Duration.parse(parts[1])).isGreaterThanOrEqualTo(Duration.parse(releasedParts[1]));
+  private record Claim(Instant at, String name, String owner, Duration duration) {
+    static Claim parse(String line) {
+      String[] words = line.split(" ", -1);
+      return new Claim(
+          Instant.parse(words[0]),
+          words[1],
+          words[2].replace("owner=", ""),
+          Duration.parse(words[4]));
     }
   }
 
@@ -69,64 +42,55 @@ final class ReleasedTicksTest {
     }
   }
 
-  List<String> transcript() {
-    for (Duration period :
-        List.of(ofSeconds(1), ofMillis(1_500), ofMinutes(7), ofHours(1), ofDays(1), ofDays(7))) {
-      recordClaims(period, Duration.ZERO);
-      recordClaims(period, period.dividedBy(4));
+  @Test
+  void periodsNumberTheirTicksAsRelease7Did() throws IOException {
+    Ticks ticks = null;
+    for (String line : fixture("ticks-669351e.txt")) {
+      if (line.startsWith("#")) {
+        String[] words = line.split(" ", -1);
+        ticks = new Ticks("jobs/report", Duration.parse(words[2]), Duration.parse(words[6]));
+      } else {
+        Claim claim = Claim.parse(line);
+        assertThat(ticks.claimName(ticks.at(claim.at()))).isEqualTo(claim.name());
+      }
     }
-    return lines;
+    assertThat(ticks).isNotNull();
   }
 
-  private void recordClaims(Duration period, Duration offset) {
-    lines.add("# every %s with the offset %s".formatted(period, offset));
-    recordClaims(START, period.multipliedBy(2), job -> job.every(period, offset));
-  }
-
-  List<String> calendarTranscript() {
-    recordDaily("00:00", "UTC", START);
-    recordDaily("09:15:30.500", "Asia/Kathmandu", START);
-    // Daylight saving time skips 02:30 in March, and repeats it in October.
-    recordDaily("02:30", "Europe/Berlin", Instant.parse("2026-03-28T00:00:00Z"));
-    recordDaily("02:30", "Europe/Berlin", Instant.parse("2026-10-24T00:00:00Z"));
-    recordCalendar("each second", ofSeconds(2), from -> from.withNano(0).plusSeconds(1));
-    recordCalendar(
-        "minutes 0 and 1 of each hour",
-        ofHours(2),
-        from -> from.truncatedTo(ChronoUnit.HOURS).plusMinutes(from.getMinute() == 0 ? 1 : 60));
-    recordCalendar(
-        "Fridays",
-        ofDays(9),
-        from -> from.truncatedTo(ChronoUnit.DAYS).with(TemporalAdjusters.next(DayOfWeek.FRIDAY)));
-    ZonedDateTime last = START.plusSeconds(90).atZone(ZoneOffset.UTC);
-    recordCalendar("one time", ofHours(1), from -> from.isBefore(last) ? last : null);
-    return lines;
-  }
-
-  private void recordDaily(String time, String zone, Instant start) {
-    lines.add("# daily at %s in %s".formatted(time, zone));
-    recordClaims(start, ofDays(3), job -> job.daily(LocalTime.parse(time), ZoneId.of(zone)));
-  }
-
-  private void recordCalendar(String title, Duration length, UnaryOperator<ZonedDateTime> next) {
-    lines.add("# calendar of " + title);
-    recordClaims(START, length, job -> job.calendar(ZoneOffset.UTC, next));
-  }
-
-  private void recordClaims(
-      Instant start, Duration length, UnaryOperator<Singleton.Builder> schedule) {
+  @ParameterizedTest
+  @ValueSource(strings = {"ticks-669351e.txt", "calendar-618e7c3.txt"})
+  void jobStartsAsANewOneBesideLiveClaims(String file) throws IOException {
+    List<Claim> claims =
+        fixture(file).stream().filter(it -> !it.startsWith("#")).map(Claim::parse).toList();
+    assertThat(claims).isNotEmpty().allMatch(it -> Ticks.isClaim(it.name(), it.owner()));
     VirtualTime time = new VirtualTime();
-    InstantSource clock = () -> start.plusNanos(time.nanos());
+    Instant start = Instant.parse("2026-01-01T00:00:02.500Z");
+    List<Instant> run = new ArrayList<>();
     try (InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time)) {
-      LeaseProvider leases =
-          RecordedClaims.on(InterceptedStore.beforeUpgrade(cluster.node("n1")), clock, lines::add);
+      LeaseProvider leases = cluster.node("n1");
+      for (Claim claim : claims) {
+        var _ =
+            leases.timedLease(claim.name(), claim.owner()).orElseThrow().acquire(claim.duration());
+      }
+
       var _ =
-          schedule
-              .apply(Singleton.builder(leases, LeaseSettings.of("jobs/report", "a", ofHours(1))))
+          Singleton.builder(leases, LeaseSettings.of("jobs/report", "a", ofSeconds(10)))
+              .every(ofSeconds(1))
+              .atLeastOnce()
               .timer(time)
-              .clock(clock)
-              .startAsync(_ -> completedStage(null));
-      time.advance(length);
+              .clock(() -> start.plusNanos(time.nanos()))
+              .startAsync(context -> completedStage(run.add(context.tickTime())));
+      time.advance(ofSeconds(1));
+
+      assertThat(run).containsExactly(Instant.parse("2026-01-01T00:00:03Z"));
+      assertThat(
+              leases
+                  .inspector()
+                  .listPrefix("jobs/report/tick/", "", 1_000)
+                  .toCompletableFuture()
+                  .join())
+          .extracting(LeaseStatus::name)
+          .hasSameElementsAs(claims.stream().map(Claim::name).toList());
     }
   }
 }

@@ -6,7 +6,6 @@ import io.leasehold.LeaseDeniedException;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.SavedCheckpoint;
-import io.leasehold.UpgradePendingException;
 import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.internal.job.JobRecord;
 import io.leasehold.internal.job.JobRequest;
@@ -45,13 +44,7 @@ record JobCleanup(LeaseProvider provider, LeaseSettings job) {
     return CompletableFuture.completedFuture(job.name())
         .thenCompose(name -> lease(name).checkpoint(0).readAsync())
         .thenCompose(
-            before -> holding(job.name(), checkpoint -> deleteUnchanged(checkpoint, before)))
-        .exceptionally(failure -> {
-          if (Futures.unwrap(failure) instanceof UpgradePendingException) {
-            return true; // There is no record yet.
-          }
-          throw new CompletionException(Futures.unwrap(failure));
-        });
+            before -> holding(job.name(), checkpoint -> deleteUnchanged(checkpoint, before)));
   }
 
   private CompletionStage<Boolean> deleteUnchanged(
@@ -66,9 +59,13 @@ record JobCleanup(LeaseProvider provider, LeaseSettings job) {
                     .thenApply(_ -> true));
   }
 
+  static LeaseSettings ownSettings(LeaseSettings job, String name) {
+    return LeaseSettings.of(name, job.owner() + OWNER_MARK, job.ttl())
+        .withValue(JobRecord.LEASE_VALUE);
+  }
+
   private Lease lease(String name) {
-    return provider.lease(
-        JobOrigin.marked(LeaseSettings.of(name, job.owner() + OWNER_MARK, job.ttl())));
+    return provider.lease(ownSettings(job, name));
   }
 
   private CompletionStage<?> deleteAnyRequest() {

@@ -2,7 +2,9 @@ package io.leasehold.singleton;
 
 import static java.util.Objects.requireNonNull;
 
+import io.leasehold.Checkpoint;
 import io.leasehold.SavedCheckpoint;
+import io.leasehold.UpgradePendingException;
 import io.leasehold.internal.concurrent.EventQueue;
 import io.leasehold.internal.job.JobRecord;
 import io.leasehold.internal.job.JobRecord.Attempt;
@@ -38,12 +40,10 @@ final class JobLoop {
   /** After this time, a holder passes an unknown record on, in case another instance knows it. */
   private static final Duration UNKNOWN_RECORD_TIME = Duration.ofMinutes(1);
 
-  private static final Duration UPGRADE_PROBE_INTERVAL = Duration.ofSeconds(10);
-
   private final ScheduledJob job;
   private final JobRules rules;
   private final TaskRun grant;
-  private final RecordStore store;
+  private final Checkpoint checkpoint;
   private final JobRequests requests;
   private final Alarm alarm;
   private final Runnable wake = this::wake;
@@ -51,7 +51,7 @@ final class JobLoop {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   /** Null once the record is adopted. */
-  private @Nullable StoreCall<RecordStore.Found> reading;
+  private @Nullable StoreCall<Optional<SavedCheckpoint>> reading;
 
   /** The stored record; null until it is adopted. */
   private @Nullable JobRecord record;
@@ -59,10 +59,11 @@ final class JobLoop {
   private @Nullable Save saving;
   private TickSlots.@Nullable Slot slot;
   private @Nullable TickRun running;
-  private @Nullable CompletableFuture<Boolean> upgradeProbe;
-  private Instant probeAt = Instant.MIN;
   private Timer.@Nullable Cancellable unknownRecordAlarm;
   private volatile boolean futureLogged;
+
+  /** Ends the loop like a task that has failed, so that the lease is released. */
+  private @Nullable UpgradePendingException failure;
 
   /** Whether to release the lease and queue again, once the record is saved. */
   private volatile boolean moving;
@@ -76,10 +77,10 @@ final class JobLoop {
     this.job = job;
     this.rules = job.plan.rules();
     this.grant = grant;
-    this.store = new RecordStore(job, grant.checkpoint());
+    this.checkpoint = grant.checkpoint();
     this.requests = new JobRequests(job, wake);
     this.alarm = new Alarm(job.timer, wake);
-    this.reading = new StoreCall<>(job, "read its record", store::read, wake);
+    this.reading = new StoreCall<>(job, "read its record", checkpoint::readAsync, wake);
   }
 
   /** Returns a stage that completes once the grant is ending and no tick is running. */
@@ -122,7 +123,7 @@ final class JobLoop {
   }
 
   private boolean isEnding() {
-    return grant.isCancelled() || grant.isFinishing() || moving;
+    return grant.isCancelled() || grant.isFinishing() || moving || failure != null;
   }
 
   private void reconcile() {
@@ -139,6 +140,8 @@ final class JobLoop {
       }
       Instant now = job.now();
       alarm.set(now.plusSeconds(1), now);
+    } catch (UpgradePendingException noCheckpoints) {
+      failure = noCheckpoints;
     } finally {
       if (isEnding()) {
         stop();
@@ -158,8 +161,7 @@ final class JobLoop {
         requireNonNull(record), it -> rules.end(it, end.outcome(), end.error(), now, jitter));
     running = null;
     freeSlot();
-    // On claims, a move would lose the delay with the record.
-    moving = end.outcome() == Outcome.FAILED && !store.isOnClaims();
+    moving = end.outcome() == Outcome.FAILED;
   }
 
   private void setUnsaved(JobRecord started, UnaryOperator<JobRecord> end) {
@@ -168,7 +170,7 @@ final class JobLoop {
   }
 
   private void advance() {
-    if (!grant.isHeld() || (saving != null && !confirm(saving))) {
+    if (!grant.isHeld() || failure != null || (saving != null && !confirm(saving))) {
       return;
     }
     JobRecord stored = record;
@@ -178,27 +180,29 @@ final class JobLoop {
       freeSlot();
     } else if (stored == null) {
       adopt();
-    } else if (store.isOnClaims() && hasUpgraded()) {
-      store.leaveClaims();
-      save(stored);
-    } else if (store.isOnClaims() || requests.poll()) {
+    } else if (requests.poll()) {
       decide(stored, job.now());
     }
   }
 
   private void adopt() {
-    RecordStore.Found found = requireNonNull(reading).poll();
-    if (found == null || !(store.isOnClaims() || requests.poll())) {
+    Optional<SavedCheckpoint> saved = requireNonNull(reading).poll();
+    if (saved == null || !requests.poll()) {
       return;
     }
-    Optional<SavedCheckpoint> saved = found.saved();
     JobRecord stored = saved.flatMap(it -> JobRecord.parse(it.text())).orElse(null);
     if (saved.isPresent() && stored == null) {
       rejectUnknown(saved.get());
       return;
     }
-    Change change = store.adopt(found, stored, requests.token(), job.now());
-    if (change.record().equals(stored) && !saved.orElseThrow().restored()) {
+    Instant now = job.now();
+    JobRecord found =
+        stored == null
+            ? rules.create(job.owedAfter(now), requests.token())
+            : job.status.withUnsavedEnd(stored, saved.orElseThrow().fencingToken());
+    boolean restored = saved.filter(SavedCheckpoint::restored).isPresent();
+    Change change = rules.adopt(found, restored, now, job.jitter());
+    if (change.record().equals(stored) && !restored) {
       recorded(change.record());
       wake();
     } else {
@@ -221,21 +225,6 @@ final class JobLoop {
                   }));
       job.plan.log().unknownRecord(saved.text());
     }
-  }
-
-  private boolean hasUpgraded() {
-    if (upgradeProbe != null && upgradeProbe.isDone()) {
-      boolean upgraded = upgradeProbe.join();
-      upgradeProbe = null;
-      return upgraded;
-    }
-    Instant now = job.now();
-    if (upgradeProbe == null && !now.isBefore(probeAt)) {
-      probeAt = now.plus(UPGRADE_PROBE_INTERVAL);
-      upgradeProbe = store.probeUpgrade();
-      var _ = upgradeProbe.thenRun(wake);
-    }
-    return false;
   }
 
   private void decide(JobRecord stored, Instant now) {
@@ -265,7 +254,7 @@ final class JobLoop {
       save(reviewed);
     } else if (due == null) {
       alarm.set(rules.nextReview(stored, now), now);
-      asleep = running == null && !store.isOnClaims() && requests.isIdle();
+      asleep = running == null && requests.isIdle();
     }
   }
 
@@ -289,12 +278,15 @@ final class JobLoop {
   }
 
   private void save(Change change) {
-    JobRecord before = record;
+    String text = change.record().text();
     saving =
         new Save(
             change,
             new StoreCall<>(
-                job, "save its record", () -> store.save(before, change.record()), this::resume));
+                job,
+                "save its record",
+                () -> checkpoint.saveAsync(text).thenApply(_ -> true),
+                this::resume));
     if (confirm(saving)) {
       wake();
     }
@@ -302,14 +294,10 @@ final class JobLoop {
 
   /** Returns whether the save is confirmed, and then runs the attempt that it has begun. */
   private boolean confirm(Save save) {
-    Boolean saved = save.call().poll();
-    if (saved == null) {
+    if (save.call().poll() == null) {
       return false;
     }
     JobRecord next = save.change().record();
-    if (!saved) {
-      next = rules.adopt(next, false, next.runningTick().stream().toList(), job.now(), 0).record();
-    }
     boolean begins = next.running() != null && (record == null || record.running() == null);
     recorded(next);
     saving = null;
@@ -327,9 +315,7 @@ final class JobLoop {
     if (stored.running() == null) {
       job.status.setUnsaved(null);
     }
-    if (!store.isOnClaims()) {
-      job.origin = JobOrigin.RECORD;
-    }
+    job.sawRecord();
   }
 
   private boolean mayRun(JobRecord started) {
@@ -358,7 +344,7 @@ final class JobLoop {
 
   /** A stop waits for the response to a save, and for its retries until the grace ends. */
   private boolean awaitsSave() {
-    if (!grant.isHeld()) {
+    if (!grant.isHeld() || failure != null) {
       return false;
     }
     return saving == null
@@ -384,12 +370,12 @@ final class JobLoop {
     if (moving) {
       grant.skipRetryInterval();
     }
-    events.defer(() -> ended.complete(null));
-    if (store.isOnClaims()
-        && record != null
-        && record.open() != null
-        && !record.next().isAfter(job.now())) {
-      job.plan.log().leftWithoutRecord(record.open().tick());
-    }
+    events.defer(() -> {
+      if (failure == null) {
+        ended.complete(null);
+      } else {
+        ended.completeExceptionally(failure);
+      }
+    });
   }
 }

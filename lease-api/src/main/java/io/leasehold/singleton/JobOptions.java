@@ -45,11 +45,10 @@ final class JobOptions {
     ticks = checkedTicks(period, offset);
   }
 
-  /** Rejects a provider, name or owner that cannot claim these ticks. */
+  /** Rejects a name or owner that leaves no room for the job's other leases. */
   private Ticks checkedTicks(Duration period, Duration offset) {
-    Ticks chosen = new Ticks(settings.name(), period, offset);
-    var unusedAfterItsChecks = TickClaims.named(provider, chosen.claimName(0), settings.owner());
-    return chosen;
+    var unusedAfterItsChecks = JobCleanup.ownSettings(settings, settings.name());
+    return new Ticks(settings.name(), period, offset);
   }
 
   void calendar(CalendarRule rule) {
@@ -118,9 +117,7 @@ final class JobOptions {
       var _ = schedule.follow(used.instant()); // The statistics then have a next tick.
     }
     JobRules rules = new JobRules(schedule, atLeastOnce, maxLateness, settings.owner());
-    TickClaims claims = new TickClaims(provider, settings, ticks, schedule, atLeastOnce);
-    return new JobPlan(
-        schedule, rules, used, timer, random, JobHost.of(provider), claims, timeout, log);
+    return new JobPlan(schedule, rules, used, timer, random, JobHost.of(provider), timeout, log);
   }
 
   private static InstantSource defaultClock(@Nullable Timer timer) {

@@ -19,6 +19,5 @@ record JobPlan(
     @Nullable Timer timer,
     RandomGenerator random,
     JobHost host,
-    TickClaims claims,
     @Nullable Duration timeout,
     TickLog log) {}

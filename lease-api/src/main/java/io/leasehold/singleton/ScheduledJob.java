@@ -2,6 +2,7 @@ package io.leasehold.singleton;
 
 import io.leasehold.Lease;
 import io.leasehold.LeaseProvider;
+import io.leasehold.internal.job.JobRecord;
 import io.leasehold.singleton.SingletonAssembly.TimerUse;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -25,12 +26,7 @@ final class ScheduledJob implements SingletonStateMachine.Work {
   final Timer timer;
   final TaskCounts counts;
   final JobStatus status;
-  final Instant startedAt;
-
-  volatile JobOrigin origin = JobOrigin.START;
-
-  /** Whether this start has found its lease held. */
-  volatile boolean hasPredecessor;
+  private final Instant startedAt;
 
   private final Supplier<TimerUse> timers;
 
@@ -39,7 +35,8 @@ final class ScheduledJob implements SingletonStateMachine.Work {
 
   private volatile @Nullable SingletonStateMachine machine;
   private volatile @Nullable JobLoop loop;
-  private volatile boolean refused;
+  private volatile boolean recordSeen;
+  private volatile boolean lookupPending;
   private volatile boolean checkQueued;
   private volatile boolean announced;
   private int rounds;
@@ -73,27 +70,31 @@ final class ScheduledJob implements SingletonStateMachine.Work {
     return plan.random().nextDouble();
   }
 
-  /** A start asks without queueing first, so that it knows its origin before any grant. */
-  @Override
-  public CompletionStage<Boolean> acquire(Lease handle, Duration maxWait) {
-    if (refused) {
-      refused = false;
-      return handle.acquire(maxWait);
+  /**
+   * Returns the time after which the ticks are owed if a grant finds no record. A record that this
+   * start has seen was removed, and with it the ticks since the start.
+   */
+  Instant owedAfter(Instant now) {
+    return recordSeen ? now : startedAt.minusMillis(1);
+  }
+
+  void sawRecord() {
+    recordSeen = true;
+  }
+
+  /** Lets an instance that waits for the lease learn of the record too. */
+  private void lookForRecord() {
+    if (!recordSeen && !lookupPending) {
+      lookupPending = true;
+      var _ =
+          CompletableFuture.completedFuture(lease)
+              .thenCompose(it -> it.checkpoint(0).readAsync())
+              .thenAccept(saved ->
+                  saved
+                      .filter(it -> it.text().startsWith(JobRecord.TAG))
+                      .ifPresent(_ -> sawRecord()))
+              .whenComplete((_, _) -> lookupPending = false);
     }
-    if (origin != JobOrigin.START) {
-      CompletionStage<Boolean> queued = handle.acquire(maxWait);
-      var _ = JobOrigin.observe(this);
-      return queued;
-    }
-    return handle
-        .acquire()
-        .thenCompose(granted -> {
-          refused = !granted;
-          hasPredecessor |= refused;
-          return granted
-              ? CompletableFuture.completedStage(true)
-              : JobOrigin.observe(this).thenApply(_ -> false);
-        });
   }
 
   @Override
@@ -107,6 +108,7 @@ final class ScheduledJob implements SingletonStateMachine.Work {
   @Override
   public Timer.Cancellable startChecks(SingletonStateMachine of, Timer unused, Duration interval) {
     machine = of;
+    lookForRecord();
     // On the timer, because a calendar is application code.
     calendar.set(startedAt, startedAt);
     Timer.Cancellable checks = host.add(this, interval, timers);
@@ -152,6 +154,7 @@ final class ScheduledJob implements SingletonStateMachine.Work {
       JobLoop current = loop;
       SingletonStateMachine states = machine;
       return states != null
+          && recordSeen
           && !calendar.isDue(now)
           && plan.schedule().nextAfter(now).isPresent()
           && (states.isQueued()
@@ -167,6 +170,9 @@ final class ScheduledJob implements SingletonStateMachine.Work {
     SingletonStateMachine states = machine;
     if (states != null) {
       states.check();
+      if (states.isQueued()) {
+        lookForRecord();
+      }
     }
     if (current != null) {
       current.wake();

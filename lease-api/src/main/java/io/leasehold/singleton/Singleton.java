@@ -411,9 +411,8 @@ public final class Singleton implements AutoCloseable {
      *
      * <p>See docs/jobs.md.
      *
-     * @throws IllegalArgumentException if the period is under a second, the name or owner leaves no
-     *     room for the suffix of a tick's claim, or the provider has no {@linkplain
-     *     LeaseProvider#timedLease timed leases}
+     * @throws IllegalArgumentException if the period is under a second, the name has over 495
+     *     bytes, or the owner is within four bytes of its limit
      */
     public Builder every(Duration period) {
       return every(period, Duration.ZERO);

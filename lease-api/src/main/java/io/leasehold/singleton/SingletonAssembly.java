@@ -5,6 +5,7 @@ import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.internal.concurrent.ThreadContext;
+import io.leasehold.internal.job.JobRecord;
 import io.leasehold.internal.singleton.ShutdownGrace;
 import io.leasehold.internal.singleton.SingletonListener;
 import io.leasehold.internal.time.RecipeTimer;
@@ -58,8 +59,9 @@ record SingletonAssembly(
     if (plan == null) {
       return create(provider.lease(settings), timers.get(), task, counts, grace);
     }
-    // One attempt, because a job first asks whether its lease is free.
-    Lease lease = provider.lease(JobOrigin.marked(settings).withAcquireRetries(1));
+    Lease lease =
+        provider.lease(
+            settings.value().isEmpty() ? settings.withValue(JobRecord.LEASE_VALUE) : settings);
     var _ = lease.checkpoint(0); // rejects a wrapper that does not forward it
     Instant now = plan.clock().instant();
     TimerUse use = timers.get();

@@ -1,6 +1,7 @@
 package io.leasehold.singleton;
 
 import io.leasehold.LeaseNotHeldException;
+import io.leasehold.UpgradePendingException;
 import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -43,7 +44,11 @@ final class StoreCall<T> {
     this.wake = wake;
   }
 
-  /** Sends the request if that is due, and returns its result once it has succeeded. */
+  /**
+   * Sends the request if that is due, and returns its result once it has succeeded.
+   *
+   * @throws UpgradePendingException if the cluster has no checkpoints, which no retry cures
+   */
   @Nullable T poll() {
     CompletableFuture<T> current = sent;
     if (current == null && due) {
@@ -59,7 +64,12 @@ final class StoreCall<T> {
     if (!current.isCompletedExceptionally()) {
       return current.join();
     }
-    retry(Futures.unwrap(current.handle((_, failure) -> failure).join()));
+    Throwable cause = Futures.unwrap(current.handle((_, failure) -> failure).join());
+    if (cause instanceof UpgradePendingException noCheckpoints) {
+      sent = null;
+      throw noCheckpoints;
+    }
+    retry(cause);
     return null;
   }
 

@@ -64,12 +64,6 @@ record TickLog(String name, boolean atLeastOnce) {
             .formatted(settled, now));
   }
 
-  void leftWithoutRecord(Instant tick) {
-    warn(
-        "leaves its tick of %s unfinished; until the cluster is upgraded, the next holder may run only the latest tick"
-            .formatted(tick));
-  }
-
   void calendarFailed(Throwable cause) {
     error("cannot compute its next ticks while its calendar fails; retrying every second", cause);
   }

@@ -24,7 +24,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Wraps providers, to record and change their calls and to stand in for a cluster's states. */
-public final class InterceptedStore {
+final class InterceptedStore {
 
   /** Each call, such as {@code Checkpoint.saveAsync}. */
   final List<String> calls = new ArrayList<>();
@@ -37,13 +37,6 @@ public final class InterceptedStore {
 
   private final Map<String, Function<Supplier<CompletionStage<?>>, ?>> replacements =
       new HashMap<>();
-
-  /** Returns a provider whose cluster has no checkpoints yet. */
-  public static LeaseProvider beforeUpgrade(LeaseProvider provider) {
-    InterceptedStore store = new InterceptedStore();
-    store.upgraded = false;
-    return store.on(provider);
-  }
 
   /** Passes a call through a function, which may make the original one. */
   void replace(String call, Function<Supplier<CompletionStage<?>>, ?> replacement) {

@@ -32,7 +32,6 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a job reads and saves its record, and follows requests. */
@@ -121,14 +120,11 @@ final class JobRecordUseTest extends DeployedJobBase {
   }
 
   @ParameterizedTest
-  @CsvSource({"PT0S, true", "PT1M, true", "PT0S, false", "PT1M, false"})
-  void stopTakesBackAnUnusedStart(Duration grace, boolean upgraded) {
-    store.upgraded = upgraded;
+  @ValueSource(strings = {"PT0S", "PT1M"})
+  void stopTakesBackAnUnusedStart(Duration grace) {
     Singleton first = deploy("a", false, it -> it.every(ofHours(1)).shutdownGrace(grace));
     deploy("b", false, HOURLY);
-    store.replace(
-        upgraded ? SAVE : "TimedLease.acquire",
-        call -> call.get().thenCombine(after(ofSeconds(1)), (result, _) -> result));
+    store.replace(SAVE, call -> call.get().thenCombine(after(ofSeconds(1)), (result, _) -> result));
     time.advance(ofHours(1));
     CompletionStage<Void> stopped = first.stop();
     time.advance(ofSeconds(5));
@@ -396,22 +392,22 @@ final class JobRecordUseTest extends DeployedJobBase {
         .isEqualTo("java.lang.Exception: java.lang.IllegalStateException: no rates");
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void jobRunsOnClaimsUntilTheUpgradeAndThenSavesItsRecord(boolean atLeastOnce) {
+  @Test
+  void jobWithoutCheckpointsFailsAndLeavesItsLeaseToOthers() {
     store.upgraded = false;
-    Singleton first = deploy("a", atLeastOnce, HOURLY);
-    deploy("b", atLeastOnce, HOURLY);
-    time.advance(ofMinutes(5));
-    first.close();
-    task = _ -> after(ofMinutes(20));
-    time.advance(ofHours(1));
-    assertThat(stored(name)).isEmpty();
+    Singleton started = deploy("a", false, HOURLY);
+    time.advance(ofSeconds(30));
+
+    assertThat(ticks).isEmpty();
+    assertThat(started.statistics().failing()).isTrue();
+    assertThat(logged("failed; releasing the lease")).isNotEmpty();
+    Lease other = cluster.node("b").lease(LeaseSettings.of(name, "b", ttl));
+    assertThat(other.acquire()).isCompletedWithValue(true);
+
     store.upgraded = true;
-    time.advance(ofMinutes(5));
-    assertThat(record().runningTick()).hasValue(Instant.ofEpochSecond(3_600));
-    time.advance(ofHours(1));
-    assertThat(ticks).containsExactly(0L, 60L, 120L);
-    assertThat(log.messages()).isEmpty();
+    assertThat(other.release()).isCompleted();
+    time.advance(ofMinutes(2));
+    assertThat(ticks).containsExactly(0L);
+    assertThat(started.statistics().failing()).isFalse();
   }
 }

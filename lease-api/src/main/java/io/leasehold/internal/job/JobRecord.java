@@ -48,6 +48,9 @@ public record JobRecord(
   /** Begins the text of a record in every version. */
   public static final String TAG = "leasehold-job ";
 
+  /** The value of a job's lease, unless it has the application's own. Release 16 reads it. */
+  public static final String LEASE_VALUE = "job";
+
   /** Long enough for the alert to fire, even if the next tick succeeds immediately. */
   public static final Duration FAILING_AFTER_ABANDONMENT = Duration.ofMinutes(10);
 

@@ -89,13 +89,10 @@ public record JobRules(
    * Takes over the record at the beginning of a grant.
    *
    * @param restored whether later saves may have been lost
-   * @param claimed the ticks that have a live claim of release 15
    * @param jitter a random number from 0 to 1
    */
-  public Change adopt(
-      JobRecord record, boolean restored, List<Instant> claimed, Instant now, double jitter) {
+  public Change adopt(JobRecord record, boolean restored, Instant now, double jitter) {
     Draft draft = new Draft(this, record, now);
-    MissedTicks.honourClaims(draft, claimed);
     if (draft.running != null) {
       Attempts.endUnknown(draft, draft.running, jitter);
     }
@@ -112,14 +109,6 @@ public record JobRules(
             draft, "the store was restored, and may have lost the record of a run");
       }
     }
-    return draft.toChange();
-  }
-
-  /** Gives up the due ticks of an adopted record, because release 15 may have run them. */
-  public Change distrust(Change adopted, Instant now) {
-    Draft draft = new Draft(this, adopted.record(), now);
-    adopted.reports().forEach(it -> draft.report(it.level(), it.text()));
-    MissedTicks.missAllDue(draft, MissedTicks.UNKNOWN_TO_RELEASE_15);
     return draft.toChange();
   }
 

@@ -10,7 +10,6 @@ import io.leasehold.internal.text.DurationText;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 
 /** The rules that give up ticks, and report them. */
 final class MissedTicks {
@@ -20,9 +19,6 @@ final class MissedTicks {
 
   /** It is also abandoned at this age, if a later one is due. */
   private static final Duration AGE_MAX = Duration.ofDays(7);
-
-  static final String UNKNOWN_TO_RELEASE_15 =
-      "a holder of release 15 may have run it, and its claim would have expired";
 
   private MissedTicks() {}
 
@@ -91,32 +87,6 @@ final class MissedTicks {
         ? cause
         : "%s, and the tick of %s is still running"
             .formatted(cause, draft.openOf(draft.running).tick());
-  }
-
-  /**
-   * A holder of release 15 has run the claimed ticks, and has reported any gap between them. It
-   * says nothing about earlier ticks, whose claims may have expired.
-   */
-  static void honourClaims(Draft draft, List<Instant> claimed) {
-    if (draft.open != null && claimed.contains(draft.open.tick())) {
-      draft.clearFailuresUntil(draft.open.tick());
-      draft.open = null;
-      draft.backoff = null;
-      if (draft.running != null && !draft.running.requested()) {
-        draft.running = null;
-      }
-    }
-    List<Instant> later = claimed.stream().filter(draft.settled::isBefore).sorted().toList();
-    if (!later.isEmpty()) {
-      String cause = UNKNOWN_TO_RELEASE_15;
-      if (draft.open == null) {
-        draft.clearFailuresUntil(later.getLast());
-      } else if (!draft.atLeastOnce && draft.running == null) {
-        missOpen(draft, cause);
-      }
-      missUntil(draft, later.getFirst().minusMillis(1), cause);
-      draft.settleTick(later.getLast());
-    }
   }
 
   static void missAllDue(Draft draft, String cause) {

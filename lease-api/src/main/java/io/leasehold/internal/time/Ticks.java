@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.regex.Pattern;
 
 /**
- * The numbers and claims of a schedule's ticks. Immutable.
+ * The numbers of a period's ticks, and the claims that {@code run --once-per} makes. Immutable.
  *
  * <p>A tick's number is the wall clock in milliseconds since 1970, minus the offset, divided by the
  * period. Its claim is the timed lease {@code NAME/tick/NUMBER}. Both are a format that releases
@@ -19,9 +19,6 @@ import java.util.regex.Pattern;
  * <p>An instance starts a tick only if it has acquired the claim, and its clock is
  * <em>afterwards</em> still within {@link #CLAIM_ALLOWANCE} of the period's end. A claim outlasts
  * that time on every clock, so a second grant of it comes too late to start the tick.
- *
- * <p>A calendar picks among the ticks of a one-second period, so their numbers are seconds since
- * 1970. Its ticks have later deadlines, which their claims outlast in the same way.
  */
 public final class Ticks {
 
@@ -29,7 +26,7 @@ public final class Ticks {
   public static final Duration CLAIM_ALLOWANCE = Duration.ofSeconds(30);
 
   /** Allows each wall clock an error of 30 s in either direction. */
-  public static final Duration CLOCK_ALLOWANCE = Duration.ofMinutes(1);
+  private static final Duration CLOCK_ALLOWANCE = Duration.ofMinutes(1);
 
   private static final Duration PERIOD_MIN = Duration.ofSeconds(1);
 
@@ -106,12 +103,7 @@ public final class Ticks {
   }
 
   public String claimName(long tick) {
-    return claimPrefix(name) + tick;
-  }
-
-  /** Returns the beginning of the names of a job's claims, under any schedule. */
-  public static String claimPrefix(String job) {
-    return job + INFIX;
+    return name + INFIX + tick;
   }
 
   /** Returns the time from which no instance may start the tick. */
@@ -124,12 +116,7 @@ public final class Ticks {
    * eighth for a fast clock in the store, and is capped at the 24 h of any timed lease.
    */
   public Duration claimDuration(long tick, Instant now) {
-    return claimDuration(deadline(tick), now);
-  }
-
-  /** Like {@link #claimDuration(long, Instant)}, for a tick with its own deadline. */
-  public static Duration claimDuration(Instant deadline, Instant now) {
-    Duration needed = Duration.between(now, deadline).plus(CLOCK_ALLOWANCE);
+    Duration needed = Duration.between(now, deadline(tick)).plus(CLOCK_ALLOWANCE);
     Duration withDrift = needed.plus(needed.dividedBy(8));
     return withDrift.compareTo(LeaseLimits.TTL_MAX) < 0 ? withDrift : LeaseLimits.TTL_MAX;
   }

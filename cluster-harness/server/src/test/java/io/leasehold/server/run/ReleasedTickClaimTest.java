@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.LeaseSettings;
 import io.leasehold.internal.text.DurationText;
 import io.leasehold.memory.InMemoryCluster;
-import io.leasehold.testing.RecordedClaims;
 import io.leasehold.time.VirtualTime;
 import java.io.IOException;
 import java.io.InputStream;

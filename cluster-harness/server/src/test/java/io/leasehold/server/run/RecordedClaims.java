@@ -1,4 +1,4 @@
-package io.leasehold.testing;
+package io.leasehold.server.run;
 
 import static io.leasehold.testing.Proxies.proxy;
 
@@ -8,13 +8,12 @@ import java.time.InstantSource;
 import java.util.function.Consumer;
 
 /** Describes each request for a timed lease in one line, for the fixtures of the ticks' claims. */
-public final class RecordedClaims {
+final class RecordedClaims {
 
   private RecordedClaims() {}
 
   /** Returns a provider that forwards every call, and reports those of its timed leases. */
-  public static LeaseProvider on(
-      LeaseProvider provider, InstantSource clock, Consumer<String> lines) {
+  static LeaseProvider on(LeaseProvider provider, InstantSource clock, Consumer<String> lines) {
     return proxy(
         LeaseProvider.class,
         (_, method, arguments) -> {
