@@ -16,14 +16,14 @@ final class LiveStatistics implements SingletonStatistics {
   private final JobStatus status;
   private final @Nullable JobPlan job;
   private final BooleanSupplier isStarted;
-  private final Supplier<Optional<SingletonStateMachine>> latestStart;
+  private final Supplier<Optional<Candidacy>> latestStart;
 
   LiveStatistics(
       TaskCounts counts,
       JobStatus status,
       @Nullable JobPlan job,
       BooleanSupplier isStarted,
-      Supplier<Optional<SingletonStateMachine>> latestStart) {
+      Supplier<Optional<Candidacy>> latestStart) {
     this.counts = counts;
     this.status = status;
     this.job = job;
@@ -45,12 +45,12 @@ final class LiveStatistics implements SingletonStatistics {
   public boolean failing() {
     return (job != null && status.isFailing(job.clock()))
         || startedJob().filter(it -> it.schedule().isFailing()).isPresent()
-        || latestStartIs(SingletonStateMachine::isFailing);
+        || latestStartIs(Candidacy::isFailing);
   }
 
   @Override
   public boolean stuck() {
-    return status.isStuck() || latestStartIs(SingletonStateMachine::isStuck);
+    return status.isStuck() || latestStartIs(Candidacy::isStuck);
   }
 
   @Override
@@ -136,7 +136,7 @@ final class LiveStatistics implements SingletonStatistics {
     return Optional.ofNullable(job).filter(_ -> isStarted.getAsBoolean());
   }
 
-  private boolean latestStartIs(Predicate<SingletonStateMachine> condition) {
+  private boolean latestStartIs(Predicate<Candidacy> condition) {
     return latestStart.get().filter(condition).isPresent();
   }
 }

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One start of a scheduled singleton, which runs a {@link JobLoop} under each grant. */
-final class ScheduledJob implements SingletonStateMachine.Work {
+final class ScheduledJob implements Candidacy.Work {
 
   /** A job that seems idle still gets one in this many periodic checks. */
   private static final int IDLE_ROUNDS = 100;
@@ -21,7 +21,7 @@ final class ScheduledJob implements SingletonStateMachine.Work {
   final LeaseProvider provider;
   final Lease lease;
   final JobPlan plan;
-  final SingletonStateMachine.Work task;
+  final Candidacy.Work task;
   final JobHost host;
   final Timer timer;
   final TaskCounts counts;
@@ -33,7 +33,7 @@ final class ScheduledJob implements SingletonStateMachine.Work {
   /** Advances a calendar, also without the lease. */
   private final Alarm calendar;
 
-  private volatile @Nullable SingletonStateMachine machine;
+  private volatile @Nullable Candidacy machine;
   private volatile @Nullable JobLoop loop;
   private volatile boolean recordSeen;
   private volatile boolean lookupPending;
@@ -106,7 +106,7 @@ final class ScheduledJob implements SingletonStateMachine.Work {
   }
 
   @Override
-  public Timer.Cancellable startChecks(SingletonStateMachine of, Timer unused, Duration interval) {
+  public Timer.Cancellable startChecks(Candidacy of, Timer unused, Duration interval) {
     machine = of;
     lookForRecord();
     // On the timer, because a calendar is application code.
@@ -152,7 +152,7 @@ final class ScheduledJob implements SingletonStateMachine.Work {
     try {
       Instant now = now();
       JobLoop current = loop;
-      SingletonStateMachine states = machine;
+      Candidacy states = machine;
       return states != null
           && recordSeen
           && !calendar.isDue(now)
@@ -167,7 +167,7 @@ final class ScheduledJob implements SingletonStateMachine.Work {
   private void reconcile() {
     checkQueued = false;
     JobLoop current = loop;
-    SingletonStateMachine states = machine;
+    Candidacy states = machine;
     if (states != null) {
       states.check();
       if (states.isQueued()) {

@@ -100,7 +100,7 @@ public final class Singleton implements AutoCloseable {
   private volatile @Nullable Start latest;
 
   /** Not a method, so that it also works on a test's spy, which is a copy of this object. */
-  final Supplier<Optional<SingletonStateMachine>> latestStart =
+  final Supplier<Optional<Candidacy>> latestStart =
       () -> Optional.ofNullable(latest).map(it -> it.stateMachine);
 
   private Singleton(SingletonAssembly assembly, Builder options, BooleanSupplier onTaskThread) {
@@ -114,7 +114,7 @@ public final class Singleton implements AutoCloseable {
         new Restartable(settings.name(), () -> begin(assembly.create(counts, status, grace)));
   }
 
-  private Start begin(SingletonStateMachine stateMachine) {
+  private Start begin(Candidacy stateMachine) {
     Start next = new Start(stateMachine);
     latest = next;
     stateMachine.begin(isPart ? Optional.empty() : Optional.of(new Handle(this, starts)));
@@ -122,12 +122,12 @@ public final class Singleton implements AutoCloseable {
   }
 
   private static final class Start implements Restartable.Run {
-    private final SingletonStateMachine stateMachine;
+    private final Candidacy stateMachine;
 
     /** Whether {@link #shutdown} ended this start; false if closing the provider ended it first. */
     private volatile boolean stopped;
 
-    Start(SingletonStateMachine stateMachine) {
+    Start(Candidacy stateMachine) {
       this.stateMachine = stateMachine;
     }
 
@@ -662,7 +662,7 @@ public final class Singleton implements AutoCloseable {
     /** Like {@link #build}, for a task that needs no dedicated thread. */
     public Singleton buildAsync(AsyncSingletonTask task) {
       requireNonNull(task, "task");
-      SingletonStateMachine.Work work =
+      Candidacy.Work work =
           run -> {
             run.setTaskThread(Thread.currentThread());
             try {
@@ -675,7 +675,7 @@ public final class Singleton implements AutoCloseable {
     }
 
     private Singleton build(
-        SingletonStateMachine.Work task, @Nullable JobPlan plan, BooleanSupplier onTaskThread) {
+        Candidacy.Work task, @Nullable JobPlan plan, BooleanSupplier onTaskThread) {
       Timer shared = timer;
       Supplier<TimerUse> timers = shared == null ? TimerUse.inRealTime() : TimerUse.of(shared);
       SingletonListener events = listener == null ? new SingletonLog(settings.name()) : listener;

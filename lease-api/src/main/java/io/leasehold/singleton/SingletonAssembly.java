@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 record SingletonAssembly(
     LeaseProvider provider,
     LeaseSettings settings,
-    SingletonStateMachine.Work task,
+    Candidacy.Work task,
     @Nullable JobPlan job,
     SingletonListener listener,
     Supplier<TimerUse> timers,
@@ -48,7 +48,7 @@ record SingletonAssembly(
     }
   }
 
-  SingletonStateMachine create(TaskCounts counts, JobStatus status, ShutdownGrace grace) {
+  Candidacy create(TaskCounts counts, JobStatus status, ShutdownGrace grace) {
     if (!grace.length().isZero() && grace.appliesToBlockingStop()) {
       // A closing provider waits for the longest TTL of its handles. Unlike a new method, this
       // unused handle passes through any decorator.
@@ -69,13 +69,9 @@ record SingletonAssembly(
     return create(lease, use, work, plan.host().grantCounts, grace);
   }
 
-  private SingletonStateMachine create(
-      Lease lease,
-      TimerUse use,
-      SingletonStateMachine.Work work,
-      TaskCounts counts,
-      ShutdownGrace grace) {
-    return new SingletonStateMachine(
+  private Candidacy create(
+      Lease lease, TimerUse use, Candidacy.Work work, TaskCounts counts, ShutdownGrace grace) {
+    return new Candidacy(
         provider, lease, work, grace, listener, use.timer(), retryDelay, counts, use.close());
   }
 }

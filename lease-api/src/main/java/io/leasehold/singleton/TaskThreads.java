@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Runs a task on a new thread, so that no thread-local passes from one run to another. Optionally,
  * its run interrupts that thread, and aborts its open transactions.
  */
-final class TaskThreads implements SingletonStateMachine.Work {
+final class TaskThreads implements Candidacy.Work {
 
   private final SingletonTask task;
   private final ThreadFactory threads;

@@ -75,7 +75,7 @@ final class TickRun {
     return stuck;
   }
 
-  void start(SingletonStateMachine.Work task) {
+  void start(Candidacy.Work task) {
     context.onStop(wake);
     status.tickStarted(this);
     counts.started();

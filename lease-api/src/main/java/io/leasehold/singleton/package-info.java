@@ -18,7 +18,7 @@
  *
  * <ol>
  *   <li>A <em>start</em> lasts from {@code start()} until the stop has completed. Its {@code
- *       SingletonStateMachine} competes for the lease.
+ *       Candidacy} competes for the lease.
  *   <li>A <em>grant</em> is one holding of the lease, with one fencing token. Its {@code TaskRun}
  *       is the context of the task, or of a job's {@code JobLoop}.
  *   <li>A <em>tick</em>, which only a job has, is one scheduled time. A {@code TickRun} for each

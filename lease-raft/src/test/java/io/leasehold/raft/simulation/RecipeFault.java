@@ -23,7 +23,7 @@ enum RecipeFault {
   RELEASE_BEFORE_THE_TASK_STOPS(
       List.of(contract(103), simulation(PARTITIONS, Rule.TASK_BEFORE_RELEASE, Rule.ONE_TASK)),
       patch(
-          "singleton/SingletonStateMachine",
+          "singleton/Candidacy",
           "current.requestFinish();",
           "current.requestFinish(); lease.release();")),
 
@@ -60,7 +60,7 @@ enum RecipeFault {
   PROVIDER_CLOSES_UNDER_THE_TASKS(
       List.of(contract(109)),
       patch("partition/Worker", "RunningWork.add(provider, this)", "() -> {}"),
-      patch("singleton/SingletonStateMachine", "RunningWork.add(provider, this)", "() -> {}")),
+      patch("singleton/Candidacy", "RunningWork.add(provider, this)", "() -> {}")),
 
   FAILING_WORKER_KEEPS_ITS_CAP(
       List.of(contract(118)), patch("partition/Breaker", "enter(State.OPEN);", "")),

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An {@link Error} can drop any event, so {@link #reconcile} periodically compares the state
  * with the lease and the task.
  */
-final class SingletonStateMachine implements ShutdownGrace.Machine, RunningRecipe {
+final class Candidacy implements ShutdownGrace.Machine, RunningRecipe {
 
   /** The maximum wait of each acquire, after which the singleton queues again. */
   private static final Duration QUEUE_WAIT = Duration.ofHours(1);
@@ -116,8 +116,7 @@ final class SingletonStateMachine implements ShutdownGrace.Machine, RunningRecip
     }
 
     /** Calls {@link #check} periodically, until the result is cancelled. */
-    default Timer.Cancellable startChecks(
-        SingletonStateMachine machine, Timer timer, Duration interval) {
+    default Timer.Cancellable startChecks(Candidacy machine, Timer timer, Duration interval) {
       Periodic checks = new Periodic(timer, interval, machine::check);
       checks.start();
       return checks;
@@ -128,7 +127,7 @@ final class SingletonStateMachine implements ShutdownGrace.Machine, RunningRecip
    * @param timer schedules retries and lease checks
    * @param atEnd runs once, on close
    */
-  SingletonStateMachine(
+  Candidacy(
       LeaseProvider provider,
       Lease lease,
       Work task,
