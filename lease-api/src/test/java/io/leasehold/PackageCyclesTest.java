@@ -6,18 +6,11 @@ import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import io.leasehold.internal.singleton.SingletonListener;
-import io.leasehold.singleton.SingletonContext;
 
 @AnalyzeClasses(packages = "io.leasehold", importOptions = DoNotIncludeTests.class)
 final class PackageCyclesTest {
 
   @ArchTest
   static final ArchRule packagesHaveNoCycles =
-      slices()
-          .matching("io.(**)")
-          .should()
-          .beFreeOfCycles()
-          // The listener of a singleton receives its context.
-          .ignoreDependency(SingletonListener.class, SingletonContext.class);
+      slices().matching("io.(**)").should().beFreeOfCycles();
 }

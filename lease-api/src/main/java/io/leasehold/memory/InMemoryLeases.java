@@ -10,6 +10,7 @@ import io.leasehold.TimedLease;
 import io.leasehold.internal.concurrent.LogQueue;
 import io.leasehold.internal.concurrent.RunningWork;
 import io.leasehold.internal.provider.Arguments;
+import io.leasehold.internal.provider.Lockable;
 import io.leasehold.internal.provider.RandomIds;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -57,8 +58,7 @@ public final class InMemoryLeases implements LeaseProvider {
   @Override
   public Lease lease(LeaseSettings settings) {
     Arguments.checkNotNull("settings", settings);
-    work.allow(settings.ttl());
-    return client.store().call(() -> newHandle(settings));
+    return Lockable.under(work, client.store().call(() -> newHandle(settings)));
   }
 
   private Lease newHandle(LeaseSettings settings) {

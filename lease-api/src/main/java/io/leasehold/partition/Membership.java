@@ -3,10 +3,10 @@ package io.leasehold.partition;
 import io.leasehold.LeaseDeniedException;
 import io.leasehold.LeaseException;
 import io.leasehold.LeaseSettings;
+import io.leasehold.internal.concurrent.RunningTask;
 import io.leasehold.internal.partition.LeaseNames;
 import io.leasehold.internal.partition.Registration;
 import io.leasehold.internal.singleton.SingletonListener;
-import io.leasehold.singleton.SingletonContext;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
@@ -90,9 +90,6 @@ final class Membership {
 
   private class LeaseFailures implements SingletonListener {
     @Override
-    public void started(SingletonContext context) {}
-
-    @Override
     public void cancelled(String why) {}
 
     @Override
@@ -127,7 +124,7 @@ final class Membership {
     }
 
     @Override
-    public void started(SingletonContext context) {
+    public void started(RunningTask context) {
       isFirstAttempt = false;
       events.execute(onChange);
     }

@@ -8,25 +8,22 @@ import io.leasehold.InvalidLeaseArgumentException;
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
-import io.leasehold.internal.concurrent.LogQueue;
 import io.leasehold.internal.concurrent.Restartable;
 import io.leasehold.internal.concurrent.RunningRecipe.Handle;
+import io.leasehold.internal.concurrent.Stop;
 import io.leasehold.internal.concurrent.ThreadContext;
 import io.leasehold.internal.partition.LeaseNames;
 import io.leasehold.internal.partition.Registration;
 import io.leasehold.internal.provider.RandomIds;
 import io.leasehold.internal.singleton.ShutdownGrace;
-import io.leasehold.internal.time.RecipeTimer;
+import io.leasehold.internal.time.TimerUse;
 import io.leasehold.singleton.Singleton;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -96,11 +93,10 @@ public final class Partitions implements AutoCloseable {
   private final int count;
   private final WorkerRuns workers = new WorkerRuns();
   private final Restartable runs;
-  private final Set<Thread> taskThreads;
 
   private final ShutdownGrace grace;
 
-  private Partitions(Builder options, Supplier<Worker> newWorker, Set<Thread> taskThreads) {
+  private Partitions(Builder options, Supplier<Worker> newWorker) {
     LeaseProvider provider = options.provider;
     this.settings = options.settings;
     this.count = options.count;
@@ -112,7 +108,6 @@ public final class Partitions implements AutoCloseable {
                 workers.latest().stream()
                     .flatMap(worker -> worker.slots.singletons())
                     .map(Singleton::graceOf));
-    this.taskThreads = taskThreads;
     this.runs = new Restartable(settings.name(), () -> begin(newWorker.get(), provider));
   }
 
@@ -124,7 +119,7 @@ public final class Partitions implements AutoCloseable {
       worker.abandon();
       throw e;
     }
-    return worker::shutdown;
+    return () -> worker.stop(Stop.CLOSE);
   }
 
   /**
@@ -258,15 +253,11 @@ public final class Partitions implements AutoCloseable {
    */
   @Override
   public void close() {
-    grace.beforeBlockingStop();
-    CompletableFuture<Void> closed = shutdown().toCompletableFuture();
-    if (taskThreads.contains(Thread.currentThread()) || grace.includesCaller()) {
-      return;
-    }
-    if (!grace.awaitStop(closed, settings.ttl())) {
-      workers.latest().ifPresent(it -> it.log.closeTimedOut(it.stopping(), settings.ttl()));
-    }
-    LogQueue.SHARED.flush();
+    grace.close(
+        this::shutdown,
+        settings.ttl(),
+        () ->
+            workers.latest().ifPresent(it -> it.log.closeTimedOut(it.stopping(), settings.ttl())));
   }
 
   @Override
@@ -441,45 +432,26 @@ public final class Partitions implements AutoCloseable {
       ThreadFactory factory = threads;
       boolean interrupt = interruptOnCancel;
       ThreadContext captured = ThreadContext.capture();
-      Set<Thread> running = ConcurrentHashMap.newKeySet();
-      return build(
-          running,
-          (number, singleton) ->
-              singleton
-                  .interruptOnCancel(interrupt)
-                  .threadFactory(
-                      factory != null
-                          ? factory
-                          : captured.daemons("partition-" + settings.name() + "-" + number))
-                  .start(context -> {
-                    running.add(Thread.currentThread());
-                    try {
-                      task.run(new TaskContext(context, settings.name(), number, count));
-                    } finally {
-                      running.remove(Thread.currentThread());
-                    }
-                  }));
+      return build((number, singleton) ->
+          singleton
+              .interruptOnCancel(interrupt)
+              .threadFactory(
+                  factory != null
+                      ? factory
+                      : captured.daemons("partition-" + settings.name() + "-" + number))
+              .build(
+                  context -> task.run(new TaskContext(context, settings.name(), number, count))));
     }
 
     /** Like {@link #build}, for tasks that need no dedicated threads. */
     public Partitions buildAsync(AsyncPartitionTask task) {
       requireNonNull(task, "task");
-      Set<Thread> starting = ConcurrentHashMap.newKeySet();
-      return build(
-          starting,
-          (number, singleton) ->
-              singleton.startAsync(context -> {
-                starting.add(Thread.currentThread());
-                try {
-                  return task.start(new TaskContext(context, settings.name(), number, count));
-                } finally {
-                  starting.remove(Thread.currentThread());
-                }
-              }));
+      return build((number, singleton) ->
+          singleton.buildAsync(
+              context -> task.start(new TaskContext(context, settings.name(), number, count))));
     }
 
-    private Partitions build(
-        Set<Thread> taskThreads, BiFunction<Integer, Singleton.Builder, Singleton> startTask) {
+    private Partitions build(BiFunction<Integer, Singleton.Builder, Singleton> withTask) {
       // Copied, because this builder may change before a start.
       Builder copy =
           new Builder(provider, settings, count)
@@ -489,14 +461,13 @@ public final class Partitions implements AutoCloseable {
               .random(random);
       copy.timer = timer;
       copy.grace = grace;
-      ThreadContext context = ThreadContext.capture();
-      return new Partitions(copy, () -> copy.worker(startTask, context), taskThreads);
+      Supplier<TimerUse> timers = TimerUse.of(timer);
+      return new Partitions(copy, () -> copy.worker(withTask, timers.get()));
     }
 
     private Worker worker(
-        BiFunction<Integer, Singleton.Builder, Singleton> startTask, ThreadContext context) {
-      RecipeTimer own = timer == null ? RecipeTimer.open(context) : null;
-      Timer used = own == null ? requireNonNull(timer) : own;
+        BiFunction<Integer, Singleton.Builder, Singleton> withTask, TimerUse use) {
+      Timer used = use.timer();
       Duration retry = retryInterval;
       SplittableRandom jitter = new SplittableRandom(random.nextLong());
       Worker worker =
@@ -510,13 +481,11 @@ public final class Partitions implements AutoCloseable {
                       .timer(used)
                       .random(jitter.split()),
               (number, singleton) ->
-                  startTask.apply(
+                  withTask.apply(
                       number, grace == null ? singleton : singleton.shutdownGrace(grace)),
               retry,
               used);
-      if (own != null) {
-        var _ = worker.closed().thenRun(own::close);
-      }
+      var _ = worker.closed().thenRun(use.close());
       return worker;
     }
   }

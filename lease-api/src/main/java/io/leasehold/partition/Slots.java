@@ -1,8 +1,8 @@
 package io.leasehold.partition;
 
+import io.leasehold.internal.concurrent.RunningTask;
 import io.leasehold.internal.singleton.SingletonListener;
 import io.leasehold.singleton.Singleton;
-import io.leasehold.singleton.SingletonContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +43,7 @@ final class Slots {
   private final LongAdder failures = new LongAdder();
 
   /**
-   * @param starter starts a partition's singleton
+   * @param starter builds a partition's singleton
    */
   Slots(
       BiFunction<Integer, SingletonListener, Singleton> starter,
@@ -118,7 +118,7 @@ final class Slots {
   /** Returns the token of a partition's task, unless it is cancelled or has ended. */
   OptionalLong token(int partition) {
     Slot slot = slots.get(partition);
-    SingletonContext run = slot == null ? null : slot.run;
+    RunningTask run = slot == null ? null : slot.run;
     return run != null && run.checkAlive()
         ? OptionalLong.of(run.fencingToken())
         : OptionalLong.empty();
@@ -149,7 +149,7 @@ final class Slots {
         Slot slot = new Slot(partition);
         // Add the slot first, so that an OutOfMemoryError cannot leave a singleton untracked.
         slots.put(partition, slot);
-        slot.singleton = starter.apply(partition, slot);
+        slot.start(starter.apply(partition, slot));
       }
     }
   }
@@ -160,15 +160,15 @@ final class Slots {
 
   /** Returns the partitions whose lease is held for a task, even a cancelled one. */
   List<Integer> held() {
-    return withTask(SingletonContext::isHeld);
+    return withTask(RunningTask::isHeld);
   }
 
   List<Integer> running() {
-    return withTask(SingletonContext::checkAlive);
+    return withTask(RunningTask::checkAlive);
   }
 
   int stopping() {
-    return withTask(SingletonContext::isCancelled).size();
+    return withTask(RunningTask::isCancelled).size();
   }
 
   long starts() {
@@ -179,9 +179,9 @@ final class Slots {
     return failures.sum();
   }
 
-  private List<Integer> withTask(Predicate<SingletonContext> condition) {
+  private List<Integer> withTask(Predicate<RunningTask> condition) {
     return select(slot -> {
-      SingletonContext run = slot.run;
+      RunningTask run = slot.run;
       return run != null && condition.test(run);
     });
   }
@@ -192,7 +192,7 @@ final class Slots {
 
   private final class Slot implements SingletonListener {
     private final int partition;
-    private volatile @Nullable SingletonContext run;
+    private volatile @Nullable RunningTask run;
     private volatile boolean hasStarted;
     private volatile boolean stuck;
 
@@ -200,7 +200,7 @@ final class Slots {
     private volatile @Nullable Singleton singleton;
 
     /** The last run whose start the event queue has processed. */
-    private @Nullable SingletonContext reported;
+    private @Nullable RunningTask reported;
 
     private long startedAt;
     private boolean closing;
@@ -209,13 +209,24 @@ final class Slots {
       this.partition = partition;
     }
 
+    /** The task may close its worker immediately, and must then be known as one of its tasks. */
+    void start(Singleton built) {
+      singleton = built;
+      try {
+        built.start();
+      } catch (RuntimeException | Error e) {
+        singleton = null;
+        throw e;
+      }
+    }
+
     boolean isRunning() {
-      SingletonContext current = run;
+      RunningTask current = run;
       return !closing && current != null && current.equals(reported) && current.checkAlive();
     }
 
     void reconcile() {
-      SingletonContext current = run;
+      RunningTask current = run;
       if (singleton == null || singleton.state() == Singleton.State.CLOSED) {
         remove();
       } else if (closing) {
@@ -248,14 +259,14 @@ final class Slots {
       }
     }
 
-    private void report(SingletonContext context) {
+    private void report(RunningTask context) {
       reported = context;
       startedAt = clock.now();
       changes.changed(partition, true);
     }
 
     @Override
-    public void started(SingletonContext context) {
+    public void started(RunningTask context) {
       run = context;
       hasStarted = true;
       starts.increment();

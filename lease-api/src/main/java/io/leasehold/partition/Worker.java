@@ -8,6 +8,7 @@ import io.leasehold.Subscription;
 import io.leasehold.internal.concurrent.EventQueue;
 import io.leasehold.internal.concurrent.RunningRecipe;
 import io.leasehold.internal.concurrent.RunningWork;
+import io.leasehold.internal.concurrent.Stop;
 import io.leasehold.internal.partition.LeaseNames;
 import io.leasehold.internal.partition.Registration;
 import io.leasehold.internal.singleton.ShutdownGrace;
@@ -88,13 +89,13 @@ final class Worker implements PartitionStatistics, RunningRecipe {
 
   /**
    * @param settings the group's name, and this worker's id as the owner
-   * @param startTask starts a partition's task on the given singleton
+   * @param withTask builds a partition's singleton with its task
    */
   Worker(
       LeaseSettings settings,
       Registration registration,
       Singletons singletons,
-      BiFunction<Integer, Singleton.Builder, Singleton> startTask,
+      BiFunction<Integer, Singleton.Builder, Singleton> withTask,
       Duration retryInterval,
       Timer timer) {
     this.settings = settings;
@@ -111,7 +112,7 @@ final class Worker implements PartitionStatistics, RunningRecipe {
     this.slots =
         new Slots(
             (number, listener) ->
-                startTask.apply(
+                withTask.apply(
                     number, singletons.builder(shared.withName(names.partition(number)), listener)),
             log,
             clock,
@@ -191,26 +192,26 @@ final class Worker implements PartitionStatistics, RunningRecipe {
     }
   }
 
-  /**
-   * Starts leaving the group when the provider closes or the JVM exits. Returns a completed stage,
-   * because each partition's singleton makes the provider wait for its own task.
-   */
+  /** Leaves the group, whatever the cause. */
   @Override
-  public CompletionStage<Void> stopWork() {
-    // Leaving stops the singletons before their own hooks can omit a grace.
-    slots.singletons().map(Singleton::graceOf).forEach(ShutdownGrace::beforeBlockingStop);
+  public CompletionStage<Void> stop(Stop request) {
+    if (request.deadline() == Stop.Deadline.AFTER_REAL_GRACE) {
+      // Leaving stops the singletons before their own hooks can omit a grace.
+      slots.singletons().map(Singleton::graceOf).forEach(ShutdownGrace::beforeBlockingStop);
+    }
     events.execute(this::close);
-    return CompletableFuture.completedFuture(null);
+    return closed();
+  }
+
+  /** Each partition's singleton makes the provider wait for its own task. */
+  @Override
+  public CompletionStage<Void> workEnded() {
+    return CompletableFuture.completedStage(null);
   }
 
   /** Ends a worker whose {@link #begin} has failed, which closes its timer. */
   void abandon() {
     closed.complete(null);
-  }
-
-  CompletionStage<Void> shutdown() {
-    events.execute(this::close);
-    return closed();
   }
 
   @Override
@@ -226,12 +227,6 @@ final class Worker implements PartitionStatistics, RunningRecipe {
   @Override
   public boolean runsTask() {
     return !slots.held().isEmpty();
-  }
-
-  /** Each partition's singleton has its own grace. */
-  @Override
-  public Duration neededGrace() {
-    return Duration.ZERO;
   }
 
   @Override

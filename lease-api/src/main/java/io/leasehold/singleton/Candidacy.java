@@ -5,36 +5,42 @@ import static java.util.Objects.requireNonNull;
 import io.leasehold.Lease;
 import io.leasehold.LeaseDeniedException;
 import io.leasehold.LeaseLost;
-import io.leasehold.LeaseProvider;
 import io.leasehold.Subscription;
 import io.leasehold.internal.concurrent.EventQueue;
 import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.internal.concurrent.RunningRecipe;
 import io.leasehold.internal.concurrent.RunningWork;
-import io.leasehold.internal.singleton.ShutdownGrace;
+import io.leasehold.internal.concurrent.Stop;
+import io.leasehold.internal.concurrent.Stop.Outcome;
+import io.leasehold.internal.job.JobRecord;
+import io.leasehold.internal.provider.Lockable;
 import io.leasehold.internal.singleton.SingletonListener;
 import io.leasehold.internal.text.DurationText;
 import io.leasehold.internal.time.Periodic;
+import io.leasehold.internal.time.TimerUse;
 import io.leasehold.singleton.Singleton.State;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A singleton's lifecycle. Events from the lease, the task, the timer and the user are handled one
- * at a time on an {@link EventQueue}. Private methods run on that queue, except for {@link
- * #onLost}, {@link #cancelDirectly} and {@link #abandon}; the others are thread-safe.
+ * One start of a singleton. It acquires the lease, asks its {@link Work} to start, finish or abort,
+ * releases the lease and rests. Events from the lease, the work, the timer and the user are handled
+ * one at a time on an {@link EventQueue}. Private methods run on that queue, except for {@link
+ * #onLost} and {@link #record}; the others are thread-safe.
  *
  * <p>An {@link Error} can drop any event, so {@link #reconcile} periodically compares the state
- * with the lease and the task.
+ * with the lease, the work and the requested stop.
  */
-final class Candidacy implements ShutdownGrace.Machine, RunningRecipe {
+final class Candidacy implements RunningRecipe {
 
   /** The maximum wait of each acquire, after which the singleton queues again. */
   private static final Duration QUEUE_WAIT = Duration.ofHours(1);
@@ -48,123 +54,110 @@ final class Candidacy implements ShutdownGrace.Machine, RunningRecipe {
   /** The singleton stops waiting for a release after this many TTLs; the provider retries it. */
   private static final int RELEASE_TTLS = 2;
 
-  private final LeaseProvider provider;
+  private final SingletonParts parts;
+  private final Optional<Handle> handle;
+  private final SingletonListener listener;
   private final Lease lease;
   private final StartedSingletons.Registration registration;
-
-  private final SingletonListener listener;
-  private final Work task;
-  private final ShutdownGrace grace;
   private final Timer timer;
-  private final RetryDelay retryDelay;
-  private final TaskCounts counts;
+  private final @Nullable ScheduledJob job;
   private final FailureStreak streak;
-  private final Runnable atEnd;
   private final EventQueue events = new EventQueue();
+  private final List<Subscription> untilClosed = new ArrayList<>(3);
   private final List<CompletableFuture<Void>> steppedDown = new ArrayList<>();
   private final CompletableFuture<Void> workEnded = new CompletableFuture<>();
   private final CompletableFuture<Void> leaseKept = new CompletableFuture<>();
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
+  /** Stays {@code RUNNING} during a grace, and until the event of a loss. */
   private volatile State state = State.COMPETING;
-  private volatile @Nullable TaskRun taskRun;
 
-  /** The latest run that outlasted its cancellation by a TTL. */
-  private volatile @Nullable TaskRun overdue;
+  /** The sum of the stops so far, including those that are still in the queue. */
+  private volatile Stop stop = Stop.NONE;
 
   /** Whether this node is competing, or resting only because an acquire failed. */
   private volatile boolean waiting = true;
 
+  private volatile @Nullable Held held;
   private volatile @Nullable LeaseLost latestLoss;
-
-  /** Keeps a grant that is ahead of {@link #stopWork} in the queue from starting the task. */
-  private volatile boolean stopRequested;
-
-  /** Whether {@link #endGrace} was called. */
-  private volatile boolean graceWithdrawn;
-
-  private volatile boolean abandoned;
-  private volatile Optional<Handle> handle = Optional.empty();
   private volatile @Nullable Future<?> acquiring;
-  private Timer.Cancellable checks = () -> {};
   private Subscription losses = () -> {};
-  private Subscription work = () -> {};
+
+  /** Marks the end of the rest or of the grace. */
   private Timer.Cancellable alarm = () -> {};
+
   private Duration rest = Duration.ZERO;
 
   /** The time in the current state, rounded up to a multiple of the check interval. */
   private Duration inState = Duration.ZERO;
 
-  /** The task's stage, until a callback is attached to it. */
-  private @Nullable CompletionStage<?> unobserved;
-
   private boolean grantSeen;
+  private boolean withholdsRelease;
   private long attempts;
   private long lostToken = -1;
-  private volatile boolean closing;
 
-  /** Whether {@link #stopAtExit} alone stops the task, so that the release is withheld. */
-  private boolean exiting;
+  private record Held(Tenure tenure, Work work) {}
 
-  /** The application's task, or the loop that runs it for each tick under one grant. */
-  interface Work {
-    CompletionStage<?> start(TaskRun run) throws Exception;
-
-    /** Competes for the lease. A result of false makes the singleton call this again. */
-    default CompletionStage<Boolean> acquire(Lease lease, Duration maxWait) {
-      return lease.acquire(maxWait);
+  Candidacy(SingletonParts parts, Optional<Handle> handle) {
+    this.parts = parts;
+    this.handle = handle;
+    this.listener = parts.listener();
+    JobPlan plan = parts.job();
+    boolean marked = plan != null && parts.settings().value().isEmpty();
+    this.lease =
+        parts
+            .provider()
+            .lease(marked ? parts.settings().withValue(JobRecord.LEASE_VALUE) : parts.settings());
+    if (plan != null) {
+      var _ = lease.checkpoint(0); // rejects a wrapper that does not forward it
     }
-
-    /** Calls {@link #check} periodically, until the result is cancelled. */
-    default Timer.Cancellable startChecks(Candidacy machine, Timer timer, Duration interval) {
-      Periodic checks = new Periodic(timer, interval, machine::check);
-      checks.start();
-      return checks;
-    }
+    RunningWork all =
+        Lockable.workBehind(lease)
+            .or(() -> RunningWork.of(parts.provider()))
+            .orElseGet(RunningWork::new);
+    all.allow(parts.grace().blockingWait(parts.settings().ttl()).limit());
+    TimerUse use = parts.timers().get();
+    untilClosed.add(use.close()::run);
+    this.timer = use.timer();
+    this.job =
+        plan == null ? null : new ScheduledJob(parts, plan, lease, timer, JobHost.of(all), this);
+    this.streak = new FailureStreak(timer);
+    this.registration = StartedSingletons.register(parts.provider(), lease);
   }
 
-  /**
-   * @param timer schedules retries and lease checks
-   * @param atEnd runs once, on close
-   */
-  Candidacy(
-      LeaseProvider provider,
-      Lease lease,
-      Work task,
-      ShutdownGrace grace,
-      SingletonListener listener,
-      Timer timer,
-      RetryDelay retryDelay,
-      TaskCounts counts,
-      Runnable atEnd) {
-    this.provider = provider;
-    this.lease = lease;
-    this.listener = listener;
-    this.task = task;
-    this.grace = grace;
-    this.timer = timer;
-    this.retryDelay = retryDelay;
-    this.counts = counts;
-    this.streak = new FailureStreak(timer);
-    this.atEnd = atEnd;
-
-    this.registration = StartedSingletons.register(provider, lease);
+  void begin() {
+    events.execute(() -> {
+      if (registration.isFirstDuplicate) {
+        listener.sharesGrant();
+      }
+      Duration interval = lease.settings().renewalInterval();
+      Timer.Cancellable checks =
+          job == null
+              ? new Periodic(timer, interval, this::check).start()
+              : job.startChecks(interval);
+      untilClosed.add(checks::cancel);
+      subscribeToLosses();
+      untilClosed.add(RunningWork.add(parts.provider(), this));
+      compete();
+    });
   }
 
   State state() {
-    TaskRun current = taskRun;
+    Held current = held;
     State seen = state;
-    // Internally, a run stays RUNNING during its grace, and until the event of its loss.
-    return seen == State.RUNNING
-            && current != null
-            && (current.isCancelled() || current.lossReason() != null)
-        ? State.STOPPING
-        : seen;
+    return seen == State.RUNNING && current != null && isCancelled(current) ? State.STOPPING : seen;
   }
 
-  /** Returns the current run, or null if no task is running. */
-  @Nullable TaskRun taskRun() {
-    return taskRun;
+  private static boolean isCancelled(Held current) {
+    return current.work.isCancelled() || current.tenure.isLost();
+  }
+
+  /** Returns the token unless the work is cancelled, or has lost its lease. */
+  OptionalLong fencingToken() {
+    Held current = held;
+    return current != null && !isCancelled(current) && current.tenure.isHeld()
+        ? OptionalLong.of(current.tenure.token)
+        : OptionalLong.empty();
   }
 
   boolean isWaiting() {
@@ -175,7 +168,7 @@ final class Candidacy implements ShutdownGrace.Machine, RunningRecipe {
   boolean isQueued() {
     Future<?> pending = acquiring;
     return state == State.COMPETING
-        && !closing
+        && !stop.ends()
         && pending != null
         && !pending.isDone()
         && !lease.checkAlive();
@@ -183,36 +176,20 @@ final class Candidacy implements ShutdownGrace.Machine, RunningRecipe {
 
   /** Returns whether the work has its lease and no reason to stop, so that it needs no check. */
   boolean isHolding() {
-    TaskRun current = taskRun;
-    return state == State.RUNNING
-        && !closing
-        && current != null
-        && current.checkAlive()
-        && !current.isFinishing();
+    return !stop.ends() && !isFinishing() && fencingToken().isPresent();
   }
 
-  void check() {
-    events.execute(this::reconcile);
+  boolean isFinishing() {
+    Held current = held;
+    return current != null && current.tenure.finishing;
   }
 
   boolean isFailing() {
     return streak.isFailing();
   }
 
-  boolean isStuck() {
-    TaskRun cancelled = overdue;
-    return cancelled != null && !cancelled.hasStopped();
-  }
-
-  /** Returns whether a task that got its full grace is still running, and is not yet stuck. */
-  @Override
-  public boolean usesGrace() {
-    TaskRun current = taskRun;
-    return current != null
-        && current.isFinishing()
-        && !graceWithdrawn
-        && !isStuck()
-        && !current.hasCancelledTick();
+  void check() {
+    events.execute(this::reconcile);
   }
 
   @Override
@@ -221,139 +198,41 @@ final class Candidacy implements ShutdownGrace.Machine, RunningRecipe {
   }
 
   @Override
-  public CompletionStage<Void> closed() {
-    return closed.minimalCompletionStage();
-  }
-
-  @Override
-  public boolean isInRealTime() {
-    return !grace.isOnVirtualTime();
+  public Optional<TaskRun> task() {
+    Held current = held;
+    return current == null ? Optional.empty() : current.tenure.latestRun();
   }
 
   @Override
   public boolean runsTask() {
-    TaskRun current = taskRun;
-    return current != null && current.runsTask();
+    return task().filter(TaskRun::isRunning).isPresent();
+  }
+
+  @Override
+  public boolean isInRealTime() {
+    return !parts.grace().isOnVirtualTime();
   }
 
   @Override
   public Duration neededGrace() {
-    TaskRun current = taskRun;
-    return hasWorkEnded() || leaseKept.isDone() || (current != null && current.isAborted())
+    Held current = held;
+    boolean aborted =
+        state == State.STOPPING
+            || (current != null && current.tenure.isLost())
+            || task().filter(TaskRun::isAborted).isPresent();
+    return aborted || workEnded.isDone() || leaseKept.isDone()
         ? Duration.ZERO
-        : grace.length();
-  }
-
-  void begin(Optional<Handle> of) {
-    handle = of;
-    events.execute(() -> {
-      if (registration.isFirstDuplicate) {
-        listener.sharesGrant();
-      }
-      checks = task.startChecks(this, timer, lease.settings().renewalInterval());
-      subscribeToLosses();
-      work = RunningWork.add(provider, this);
-      compete();
-    });
-  }
-
-  CompletionStage<Void> stepDown(Duration cooldown) {
-    CompletableFuture<Void> done = new CompletableFuture<>();
-    Duration bounded = cooldown.compareTo(COOLDOWN_MAX) > 0 ? COOLDOWN_MAX : cooldown;
-    events.execute(() -> stepDown(bounded, done));
-    return done.minimalCompletionStage();
-  }
-
-  /** Ends a grace that has begun, and omits any later one. */
-  @Override
-  public void endGrace(String why) {
-    graceWithdrawn = true;
-    events.execute(() -> {
-      TaskRun current = taskRun;
-      if (current != null && current.isFinishing() && !current.hasStopped()) {
-        cancel(current, why);
-      }
-    });
-  }
-
-  CompletionStage<Void> shutdown() {
-    // Outside the queue, so that a replacement can start as soon as a stop is requested.
-    registration.stopRequested();
-    events.execute(this::close);
-    return closed();
-  }
-
-  /** Shuts down, completing once the task has stopped and the release has been requested. */
-  @Override
-  public CompletionStage<Void> stopWork() {
-    grace.beforeBlockingStop();
-    stopRequested = true;
-    registration.stopRequested();
-    events.execute(this::close);
-    return workEnded.minimalCompletionStage();
-  }
-
-  /**
-   * An application's hook may still be working as the leader, outside the task. So a singleton
-   * without ticks keeps its lease until it or its provider is closed, or the process ends.
-   */
-  @Override
-  public void stopAtExit() {
-    stopRequested = true;
-    events.execute(() -> {
-      TaskRun current = taskRun;
-      if (closing || current == null || current.isJob() || handle.isEmpty()) {
-        var _ = stopWork();
-      } else {
-        exiting = steppedDown.isEmpty();
-        leave("the JVM is exiting");
-      }
-    });
-  }
-
-  /**
-   * Such a task never stops, and the exit that it has begun must not wait for it. The lease is left
-   * to expire, because the task's other threads may still be working.
-   */
-  @Override
-  public void abandonIfTaskExits() {
-    TaskRun current = taskRun;
-    if (current != null && !closed.isDone() && current.isInExit()) {
-      abandon(current, "it called System.exit");
-      closed.complete(null);
-    }
-  }
-
-  @Override
-  public void abandonIfCaller() {
-    TaskRun current = taskRun;
-    if (current != null && current.exemptCaller()) {
-      abandon(current, "it closed its provider");
-    }
-  }
-
-  private void abandon(TaskRun current, String why) {
-    abandoned = true;
-    events.execute(() -> cancel(current, why));
-    // Outside the queue, which an asynchronous task may have blocked.
-    workEnded.complete(null);
+        : parts.grace().length();
   }
 
   @Override
   public boolean isAbandoned() {
-    return abandoned;
+    return stop.lease() == Outcome.EXPIRES;
   }
 
   @Override
-  public boolean isCaller() {
-    TaskRun current = taskRun;
-    return current != null && current.isCaller();
-  }
-
-  @Override
-  public boolean exemptCaller() {
-    TaskRun current = taskRun;
-    return current != null && current.exemptCaller();
+  public CompletableFuture<Void> workEnded() {
+    return workEnded.copy();
   }
 
   @Override
@@ -361,9 +240,156 @@ final class Candidacy implements ShutdownGrace.Machine, RunningRecipe {
     return CompletableFuture.anyOf(closed, leaseKept);
   }
 
-  /** Returns whether shutdown has begun, and the task has stopped or is abandoned. */
-  boolean hasWorkEnded() {
-    return workEnded.isDone();
+  @Override
+  public CompletionStage<Void> closed() {
+    return closed.minimalCompletionStage();
+  }
+
+  @Override
+  public CompletionStage<Void> stop(Stop request) {
+    if (request.deadline() == Stop.Deadline.AFTER_REAL_GRACE) {
+      parts.grace().withoutVirtualGrace().ifPresent(this::stop);
+    }
+    record(request);
+    CompletableFuture<Void> done =
+        request.lease() == Outcome.PASSED_ON ? new CompletableFuture<>() : closed;
+    events.execute(() -> obey(request, done));
+    // Outside the queue, which the task may have blocked.
+    if (request.lease() == Outcome.EXPIRES) {
+      workEnded.complete(null);
+    }
+    if (request.deadline() == Stop.Deadline.NOW_WITHOUT_WAITING) {
+      closed.complete(null);
+    }
+    return done.minimalCompletionStage();
+  }
+
+  /** Outside the queue, so that no queued grant starts the work, and a replacement can start. */
+  private synchronized void record(Stop request) {
+    stop = stop.and(request);
+    if (stop.ends()) {
+      registration.stopRequested();
+    }
+  }
+
+  private void obey(Stop request, CompletableFuture<Void> done) {
+    if (request.lease() == Outcome.PASSED_ON) {
+      steppedDown.add(done);
+    }
+    if (stop.lease() == Outcome.KEPT && !keepsLease()) {
+      record(Stop.CLOSE);
+    }
+    if (stop.ends()) {
+      close(request.cause());
+    } else if (request.lease() == Outcome.PASSED_ON) {
+      stepDown(request);
+    } else if (request.lease() == Outcome.KEPT || isFinishing()) {
+      leave(request.cause());
+    }
+  }
+
+  /** Only a singleton's own task can have made this process a leader outside the task. */
+  private boolean keepsLease() {
+    return stop.lease() == Outcome.KEPT
+        && (held != null || withholdsRelease)
+        && job == null
+        && handle.isPresent()
+        && steppedDown.isEmpty();
+  }
+
+  private void stepDown(Stop request) {
+    Duration cooldown = Collections.min(List.of(request.cooldown(), COOLDOWN_MAX));
+    Duration longer = Collections.max(List.of(cooldown, rest));
+    if (state == State.RESTING) {
+      rest(longer);
+      completeStepDowns();
+    } else {
+      leave(request.cause());
+      rest = longer;
+    }
+  }
+
+  private void close(String cause) {
+    streak.reset();
+    switch (state) {
+      case CLOSED -> completeStepDowns();
+      case RESTING -> afterRelease();
+      case COMPETING -> {
+        // No lease is held, so withdraw the acquire without waiting for the store.
+        var _ = registration.release(lease);
+        afterRelease();
+      }
+      case RELEASING -> {
+        if (withholdsRelease) {
+          release();
+        }
+        signalWorkEnded();
+      }
+      case RUNNING, STOPPING -> leave(cause);
+    }
+  }
+
+  private void leave(String cause) {
+    Held current = held;
+    Duration grace = stop.allowsGrace() ? parts.grace().length() : Duration.ZERO;
+    if (state == State.COMPETING) {
+      release();
+    } else if (current == null || state != State.RUNNING) {
+      return;
+    } else if (current.tenure.finishing) {
+      if (grace.isZero()) {
+        endGrace(current, cause);
+      }
+    } else if (!current.tenure.isHeld()) {
+      abort(current, current.tenure.explainLoss(), "");
+    } else if (grace.isZero()) {
+      abort(
+          current, cause, isAbandoned() ? "" : "; set shutdownGrace to let a running tick finish");
+    } else {
+      beginGrace(current, cause, grace);
+    }
+  }
+
+  private void beginGrace(Held current, String cause, Duration grace) {
+    inState = Duration.ZERO;
+    current.tenure.finishing = true;
+    try {
+      listener.cancelled(
+          job == null
+              ? cause
+              : cause + "; a running tick has " + DurationText.of(grace) + " to finish");
+    } finally {
+      current.work.finish();
+    }
+    alarm = timer.schedule(grace, () -> events.execute(() -> graceElapsed(current)));
+  }
+
+  private void graceElapsed(Held current) {
+    String advice =
+        "; wait with the context's sleep(Duration), end other idle waits in onCancel, or raise shutdownGrace";
+    String length = DurationText.of(parts.grace().length());
+    endGrace(current, "it outlasted its shutdownGrace of " + length + (job == null ? advice : ""));
+  }
+
+  private void endGrace(Held current, String cause) {
+    pollWork(); // Work that has ended in time is not reported.
+    abort(current, cause, "");
+  }
+
+  /** The advice appears only in a tick's warning. */
+  private void abort(Held current, String cause, String advice) {
+    if (state == State.RUNNING && current.equals(held)) {
+      enter(State.STOPPING);
+      try {
+        if (!current.tenure.finishing) {
+          listener.cancelled(cause);
+        } else if (current.work instanceof TaskRun run && !isAbandoned()) { // A tick logs its own.
+          listener.graceEnded(cause, run.isInterruptible());
+        }
+      } finally {
+        current.work.abort(cause + advice);
+      }
+    }
   }
 
   private void enter(State next) {
@@ -372,19 +398,23 @@ final class Candidacy implements ShutdownGrace.Machine, RunningRecipe {
     inState = Duration.ZERO;
     grantSeen = false;
     acquiring = null;
+    alarm.cancel();
   }
 
   private void reconcile() {
-    if (closing) {
-      close();
+    if (stop.ends()) {
+      close(stop.cause());
     }
     Duration elapsed = inState;
     Duration ttl = lease.settings().ttl();
     inState = inState.plus(lease.settings().renewalInterval());
-    TaskRun current = taskRun;
+    Held current = held;
     if (current != null) {
-      checkTask(current);
-      if (current.isFinishing() && elapsed.compareTo(grace.length()) > 0) {
+      pollWork();
+      // No loss is reported if another handle has released the lease, or a closing provider.
+      if (!current.tenure.isHeld()) {
+        abort(current, current.tenure.explainLoss(), "");
+      } else if (current.tenure.finishing && elapsed.compareTo(parts.grace().length()) > 0) {
         graceElapsed(current);
       }
     } else if (state == State.COMPETING
@@ -401,28 +431,12 @@ final class Candidacy implements ShutdownGrace.Machine, RunningRecipe {
       // Repeat the acquire. If the earlier one is still pending, it keeps its place in the queue.
       compete();
     } else if (state == State.RELEASING
-        && !exiting
+        && !withholdsRelease
         && elapsed.compareTo(ttl.multipliedBy(RELEASE_TTLS)) > 0) {
-      CompletionStage<Void> unusedRelease = registration.release(lease);
+      var _ = registration.release(lease);
       afterRelease();
     } else if (state == State.RESTING && elapsed.compareTo(rest) > 0) {
       compete();
-    }
-  }
-
-  /**
-   * Detects a task that has ended or no longer has its lease. This needs polling, because no loss
-   * is reported if the lease is released through another handle, or by a provider that does not
-   * wait for the task.
-   */
-  private void checkTask(TaskRun current) {
-    observe(current);
-    if (current.hasStopped()) {
-      ended(current);
-    } else if (state == State.STOPPING) {
-      current.cancel();
-    } else if (!current.isHeld()) {
-      cancel(current, current.explainUnreportedLoss());
     }
   }
 
@@ -434,11 +448,11 @@ final class Candidacy implements ShutdownGrace.Machine, RunningRecipe {
       return;
     }
     acquiring =
-        task.acquire(lease, QUEUE_WAIT)
+        lease
+            .acquire(QUEUE_WAIT)
             .whenComplete((granted, failure) ->
                 events.execute(() -> onAcquireResult(attempt, granted, failure)))
             .toCompletableFuture();
-
     if (attempt > 1) {
       subscribeToLosses();
     }
@@ -463,13 +477,12 @@ final class Candidacy implements ShutdownGrace.Machine, RunningRecipe {
   private void onAcquireResult(
       long attempt, @Nullable Boolean granted, @Nullable Throwable failure) {
     if (state != State.COMPETING || attempt != attempts) {
-      // Ignore the result: the acquire was superseded, or withdrawn by a release that also undoes
-      // any grant.
-      return;
+      return; // The acquire was superseded, or withdrawn by a release that also undoes any grant.
     }
     if (granted == null) {
       Throwable cause = Futures.unwrap(requireNonNull(failure));
-      rest(cause instanceof LeaseDeniedException ? retryDelay.afterDenial() : retryDelay.next());
+      RetryDelay delay = parts.retryDelay();
+      rest(cause instanceof LeaseDeniedException ? delay.afterDenial() : delay.next());
       waiting = true;
       listener.acquireFailed(cause);
     } else if (granted) {
@@ -480,125 +493,99 @@ final class Candidacy implements ShutdownGrace.Machine, RunningRecipe {
   }
 
   private void granted() {
-    if (stopRequested) {
-      close();
+    if (stop.ends() || stop.lease() == Outcome.KEPT) {
+      obey(stop, closed);
       return;
     }
-    long token = lease.fencingToken().orElse(lostToken);
-    if (token <= lostToken) {
-      // The lease was lost before the task could start.
-      compete();
-      return;
+    Tenure tenure = new Tenure(lease, lease.fencingToken().orElse(lostToken));
+    if (tenure.token <= lostToken) {
+      compete(); // The lease was lost before the work could start.
+    } else if (registration.retain(tenure, acquireAgain(attempts))) {
+      start(tenure);
+    } else if (state == State.COMPETING && registration.awaitsOtherTask()) {
+      release(); // If the other task has lost its grant, this one would keep other nodes waiting.
     }
-    TaskRun begun = new TaskRun(lease, token, null);
-    if (!registration.retain(begun, acquireAgain(attempts))) {
-      if (state == State.COMPETING && registration.awaitsOtherTask()) {
-        release(); // If the other task has lost its grant, this one would keep other nodes waiting.
-      }
-      return;
-    }
-    begun.onStop(() -> events.execute(() -> ended(begun)));
-    taskRun = begun;
-    enter(State.RUNNING);
-    counts.started();
-    try {
-      cancelDirectly(begun, latestLoss); // in case the handler ran just before taskRun was set
-      listener.started(begun);
-      unobserved = requireNonNull(task.start(begun), "The task returned no stage");
-    } catch (Throwable failure) {
-      begun.stopped(failure);
-      begun.reportIfStopped();
-    }
-    observe(begun);
   }
 
-  private void observe(TaskRun current) {
-    if (unobserved != null) {
-      unobserved.whenComplete((_, failure) -> {
-        current.stopped(failure);
-        current.reportIfStopped();
-      });
-      unobserved = null;
+  private void start(Tenure tenure) {
+    TaskEvents observer = new TaskEvents();
+    Work work =
+        job == null
+            ? new TaskRun(parts.task(), tenure, null, timer, observer)
+            : job.newLoop(tenure, observer::wake);
+    held = new Held(tenure, work);
+    enter(State.RUNNING);
+    try {
+      listener.granted(tenure.token);
+      if (work instanceof TaskRun run) {
+        tenure.add(run);
+        parts.counts().started();
+        listener.started(run);
+      }
+      tenure.lose(latestLoss); // in case its handler ran before this grant was known
+    } finally {
+      work.start();
+    }
+    pollWork();
+  }
+
+  private final class TaskEvents implements TaskRun.Observer {
+    @Override
+    public void wake() {
+      events.execute(Candidacy.this::pollWork);
+    }
+
+    @Override
+    public void aborted(String reason) {
+      abort(requireNonNull(held), reason, "");
+    }
+
+    @Override
+    public void stuck() {
+      listener.stuck(lease.settings().ttl());
     }
   }
 
   /** Cancels the task before entering the queue, where any event may block. */
   private void onLost(LeaseLost lost) {
     latestLoss = lost;
-    TaskRun current = taskRun;
-    cancelDirectly(current, lost);
-    events.execute(() -> lost(lost));
-    if (current != null) {
-      current.reportIfStopped();
+    Held before = held;
+    if (before != null) {
+      before.tenure.lose(lost);
     }
-  }
-
-  private static void cancelDirectly(@Nullable TaskRun run, @Nullable LeaseLost lost) {
-    if (run != null && lost != null && run.fencingToken() == lost.fencingToken()) {
-      run.lose(run.explain(lost));
-    }
-  }
-
-  private void lost(LeaseLost lost) {
-    lostToken = Math.max(lostToken, lost.fencingToken());
-    TaskRun current = taskRun;
-    if (current != null && current.fencingToken() == lost.fencingToken()) {
-      cancel(current, current.explain(lost));
-    }
-  }
-
-  private void cancel(TaskRun current, String why) {
-    cancel(current, why, "");
-  }
-
-  /** Cancels and interrupts the task. The advice appears only in a warning. */
-  private void cancel(TaskRun current, String why, String advice) {
-    if (state == State.RUNNING && taskRun == current) {
-      enter(State.STOPPING);
-      if (!current.isFinishing()) {
-        listener.cancelled(why);
-      } else if (!current.isJob() && !abandoned) { // A tick logs its own warning.
-        listener.graceEnded(why + advice, current.isInterruptible());
+    events.execute(() -> {
+      lostToken = Math.max(lostToken, lost.fencingToken());
+      Held current = held;
+      if (current != null && current.tenure.token == lost.fencingToken()) {
+        current.tenure.lose(lost);
+        abort(current, current.tenure.explainLoss(), "");
       }
-      current.cancel(why + advice);
-      alarm.cancel();
-      // Schedule this after the cancellation, so that a failing timer cannot keep the task running.
-      alarm =
-          timer.schedule(lease.settings().ttl(), () -> events.execute(() -> reportStuck(current)));
+    });
+    if (before != null) {
+      before.tenure.latestRun().ifPresent(TaskRun::reportIfStopped);
     }
   }
 
-  private void reportStuck(TaskRun cancelled) {
-    if (!cancelled.hasStopped()) {
-      overdue = cancelled;
-      listener.stuck(lease.settings().ttl());
-    }
-  }
-
-  private void ended(TaskRun over) {
-    if (taskRun != over) {
+  private void pollWork() {
+    Held current = held;
+    Work.End end = current == null ? null : current.work.poll();
+    if (current == null || end == null) {
       return;
     }
-    String loss = over.lossReason();
-    if (loss != null) {
-      cancel(over, loss); // The task's end can overtake the event of its loss.
+    boolean cancelled = state != State.RUNNING || current.tenure.finishing;
+    if (!cancelled && !end.moves()) {
+      rest = parts.retryDelay().next();
     }
-    alarm.cancel();
-    boolean cancelled = state != State.RUNNING || over.isFinishing();
-    if (!cancelled && !over.skipsRetryInterval()) {
-      rest = retryDelay.next();
-    }
-    Throwable failure = over.failure();
-    boolean expected = cancelled && failure != null && Interrupts.explain(failure);
     try {
-      listener.ended(cancelled, expected ? null : failure);
+      listener.ended(cancelled, end.failure());
       if (!cancelled) {
-        countOutcome(failure);
+        countOutcome(end.failure());
       }
     } finally {
-      over.cancel();
-      taskRun = null;
-      if (exiting) {
+      current.work.close();
+      withholdsRelease = keepsLease();
+      held = null;
+      if (withholdsRelease) {
         enter(State.RELEASING);
         leaseKept.complete(null);
       } else {
@@ -611,14 +598,14 @@ final class Candidacy implements ShutdownGrace.Machine, RunningRecipe {
     if (failure == null) {
       streak.reset();
     } else {
-      counts.failed();
+      parts.counts().failed();
       streak.failed(rest);
     }
   }
 
-  /** Releases the lease or withdraws the acquire. No task is running at this point. */
+  /** Releases the lease or withdraws the acquire. No work is running at this point. */
   private void release() {
-    exiting = false;
+    withholdsRelease = false;
     enter(State.RELEASING);
     long attempt = ++attempts;
     try {
@@ -641,19 +628,18 @@ final class Candidacy implements ShutdownGrace.Machine, RunningRecipe {
   }
 
   private void signalWorkEnded() {
-    if (closing) {
+    if (stop.ends()) {
       events.defer(() -> workEnded.complete(null));
     }
   }
 
   private void afterRelease() {
-    if (closing) {
+    if (stop.ends()) {
       signalWorkEnded();
       losses.close();
-      work.close();
+      streak.reset();
       enter(State.CLOSED);
-      checks.cancel();
-      atEnd.run();
+      untilClosed.reversed().forEach(Subscription::close);
       events.defer(() -> closed.complete(null));
     } else if (rest.isZero()) {
       compete();
@@ -672,97 +658,12 @@ final class Candidacy implements ShutdownGrace.Machine, RunningRecipe {
     rest = pause;
     enter(State.RESTING);
     long attempt = ++attempts;
-    alarm =
-        timer.schedule(
-            pause,
-            () ->
-                events.execute(() -> {
-                  if (state == State.RESTING && attempt == attempts) {
-                    compete();
-                  }
-                }));
-  }
-
-  private void stepDown(Duration cooldown, CompletableFuture<Void> done) {
-    steppedDown.add(done);
-    endExit();
-    Duration longer = cooldown.compareTo(rest) > 0 ? cooldown : rest;
-    switch (state) {
-      case CLOSED -> completeStepDowns();
-      case RESTING -> {
-        alarm.cancel();
-        rest(longer);
-        completeStepDowns();
-      }
-      default -> {
-        leave("stepping down for " + DurationText.of(cooldown));
-        rest = longer;
-      }
-    }
-  }
-
-  private void close() {
-    closing = true;
-    streak.reset();
-    endExit();
-    switch (state) {
-      case RESTING -> {
-        alarm.cancel();
-        afterRelease();
-      }
-      case COMPETING -> {
-        // No lease is held, so withdraw the acquire without waiting for the store.
-        CompletionStage<Void> unusedRelease = registration.release(lease);
-        afterRelease();
-      }
-      case RELEASING -> signalWorkEnded();
-      default -> leave("shutting down");
-    }
-  }
-
-  /** Lets an explicit stop release the lease after {@link #stopAtExit}. */
-  private void endExit() {
-    if (exiting && state == State.RELEASING) {
-      release();
-    }
-    exiting = false;
-  }
-
-  private void leave(String why) {
-    TaskRun current = taskRun;
-    if (state == State.COMPETING) {
-      release();
-    } else if (current != null && state == State.RUNNING && !current.isFinishing()) {
-      if (!current.isHeld()) {
-        cancel(current, current.explainUnreportedLoss());
-      } else if (grace.length().isZero() || graceWithdrawn) {
-        cancel(current, why, "; set shutdownGrace to let a running tick finish");
-      } else {
-        beginGrace(current, why);
-      }
-    }
-  }
-
-  private void beginGrace(TaskRun current, String why) {
-    inState = Duration.ZERO;
-    String length = DurationText.of(grace.length());
-    try {
-      listener.cancelled(
-          current.isJob() ? why + "; a running tick has " + length + " to finish" : why);
-    } finally {
-      current.requestFinish();
-    }
-    alarm = timer.schedule(grace.length(), () -> events.execute(() -> graceElapsed(current)));
-  }
-
-  private void graceElapsed(TaskRun current) {
-    if (!current.hasStopped()) {
-      cancel(
-          current,
-          "it outlasted its shutdownGrace of " + DurationText.of(grace.length()),
-          current.isJob()
-              ? ""
-              : "; wait with the context's sleep(Duration), end other idle waits in onCancel, or raise shutdownGrace");
-    }
+    Runnable resume =
+        () -> {
+          if (state == State.RESTING && attempt == attempts) {
+            compete();
+          }
+        };
+    alarm = timer.schedule(pause, () -> events.execute(resume));
   }
 }

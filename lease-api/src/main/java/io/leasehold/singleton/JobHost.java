@@ -1,9 +1,8 @@
 package io.leasehold.singleton;
 
-import io.leasehold.LeaseProvider;
 import io.leasehold.internal.concurrent.RunningWork;
 import io.leasehold.internal.time.Periodic;
-import io.leasehold.singleton.SingletonAssembly.TimerUse;
+import io.leasehold.internal.time.TimerUse;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -22,9 +21,6 @@ final class JobHost {
 
   final TickSlots slots;
 
-  /** Never read: a job's statistics count its ticks instead of its grants. */
-  final TaskCounts grantCounts = new TaskCounts();
-
   private final Map<Key, Checks> checks = new HashMap<>();
 
   /** Jobs with the default timer have null. */
@@ -34,22 +30,20 @@ final class JobHost {
     slots = new TickSlots(ticksMax);
   }
 
-  /** Returns a new host for a provider that hides its {@link RunningWork}. */
-  static JobHost of(LeaseProvider provider) {
-    RunningWork work = RunningWork.of(provider).orElseGet(RunningWork::new);
+  static JobHost of(RunningWork work) {
     return work.shared(JobHost.class, () -> new JobHost(work.ticksMax()));
   }
 
-  /** Calls a job's {@link ScheduledJob#check} at an interval, until the result is cancelled. */
+  /** Calls a job's check at an interval, until the result is cancelled. */
   synchronized Timer.Cancellable add(
-      ScheduledJob job, Duration interval, Supplier<TimerUse> timers) {
-    Key key = new Key(job.plan.timer(), interval);
+      Runnable job, @Nullable Timer timer, Duration interval, Supplier<TimerUse> timers) {
+    Key key = new Key(timer, interval);
     Checks group = checks.computeIfAbsent(key, _ -> new Checks(key, timers.get()));
     group.jobs.add(job);
     return () -> remove(group, job);
   }
 
-  private synchronized void remove(Checks group, ScheduledJob job) {
+  private synchronized void remove(Checks group, Runnable job) {
     if (group.jobs.remove(job) && group.jobs.isEmpty()) {
       checks.remove(group.key);
       group.periodic.cancel();
@@ -58,7 +52,7 @@ final class JobHost {
   }
 
   private final class Checks {
-    final Set<ScheduledJob> jobs = new LinkedHashSet<>();
+    final Set<Runnable> jobs = new LinkedHashSet<>();
     final Key key;
     final TimerUse timer;
     final Periodic periodic;
@@ -66,16 +60,15 @@ final class JobHost {
     Checks(Key key, TimerUse timer) {
       this.key = key;
       this.timer = timer;
-      this.periodic = new Periodic(timer.timer(), key.interval(), this::run);
-      periodic.start();
+      this.periodic = new Periodic(timer.timer(), key.interval(), this::run).start();
     }
 
     private void run() {
-      List<ScheduledJob> all;
+      List<Runnable> all;
       synchronized (JobHost.this) {
         all = List.copyOf(jobs);
       }
-      all.forEach(ScheduledJob::check);
+      all.forEach(Runnable::run);
     }
   }
 }

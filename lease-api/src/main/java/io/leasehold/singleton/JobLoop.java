@@ -18,21 +18,19 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the protocol of {@link JobRules} under one grant of a job's lease, until that grant is
- * asked to finish, is cancelled, or has had a failure.
+ * Follows the protocol of {@link JobRules} under one grant of a job's lease, until it is asked to
+ * finish or abort, or has had a failure. It starts a {@link TaskRun} for each attempt.
  *
  * <p>Every event only calls {@link #reconcile}, on an {@link EventQueue}. So does the provider's
  * periodic check unless the loop {@linkplain #isAsleep sleeps}, which covers dropped events. At
  * most one save is pending, and nothing is decided until it is confirmed. A save that fails is
  * repeated unchanged, so an unknown outcome needs no read.
  */
-final class JobLoop {
+final class JobLoop implements Work {
 
   /** A run counts against its provider's limit only for this long, so hung runs starve no job. */
   private static final Duration SLOT_TIME = Duration.ofMinutes(1);
@@ -40,15 +38,17 @@ final class JobLoop {
   /** After this time, a holder passes an unknown record on, in case another instance knows it. */
   private static final Duration UNKNOWN_RECORD_TIME = Duration.ofMinutes(1);
 
-  private final ScheduledJob job;
+  private final ScheduledJob owner;
+  private final JobStart job;
   private final JobRules rules;
-  private final TaskRun grant;
-  private final Checkpoint checkpoint;
+  private final Tenure tenure;
   private final JobRequests requests;
   private final Alarm alarm;
   private final Runnable wake = this::wake;
   private final EventQueue events = new EventQueue();
-  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private final Runnable onEnd;
+  private volatile @Nullable String abortReason;
+  private volatile @Nullable End end;
 
   /** Null once the record is adopted. */
   private @Nullable StoreCall<Optional<SavedCheckpoint>> reading;
@@ -58,7 +58,7 @@ final class JobLoop {
 
   private @Nullable Save saving;
   private TickSlots.@Nullable Slot slot;
-  private @Nullable TickRun running;
+  private @Nullable TickObserver running;
   private Timer.@Nullable Cancellable unknownRecordAlarm;
   private volatile boolean futureLogged;
 
@@ -73,23 +73,47 @@ final class JobLoop {
 
   private record Save(Change change, StoreCall<Boolean> call) {}
 
-  JobLoop(ScheduledJob job, TaskRun grant) {
-    this.job = job;
-    this.rules = job.plan.rules();
-    this.grant = grant;
-    this.checkpoint = grant.checkpoint();
+  JobLoop(ScheduledJob owner, Tenure tenure, Runnable onEnd) {
+    this.owner = owner;
+    this.job = owner.start;
+    this.onEnd = onEnd;
+    this.rules = job.plan().rules();
+    this.tenure = tenure;
     this.requests = new JobRequests(job, wake);
-    this.alarm = new Alarm(job.timer, wake);
-    this.reading = new StoreCall<>(job, "read its record", checkpoint::readAsync, wake);
+    this.alarm = new Alarm(job.timer(), wake);
+    this.reading = new StoreCall<>(job, "read its record", () -> checkpoint().readAsync(), wake);
   }
 
-  /** Returns a stage that completes once the grant is ending and no tick is running. */
-  CompletionStage<Void> start() {
-    grant.onCancel(wake);
-    grant.onFinishRequest(wake);
-    // Not on this thread: if this method throws, the lease is released, so no tick may be running.
+  private Checkpoint checkpoint() {
+    return tenure.lease.checkpoint(tenure.token);
+  }
+
+  /** Not on the candidacy's queue, which an asynchronous tick could block. */
+  @Override
+  public void start() {
     wakeOnTimer();
-    return ended;
+  }
+
+  /** A running tick stays alive, and no other starts. */
+  @Override
+  public void finish() {
+    wake();
+  }
+
+  @Override
+  public void abort(String reason) {
+    abortReason = reason;
+    wake();
+  }
+
+  @Override
+  public @Nullable End poll() {
+    return end;
+  }
+
+  @Override
+  public boolean isCancelled() {
+    return abortReason != null;
   }
 
   /** Thread-safe. */
@@ -104,7 +128,7 @@ final class JobLoop {
    * as a save. An application's own timer may be virtual, and a close must not wait for it.
    */
   private void resume() {
-    if (job.plan.timer() == null) {
+    if (job.plan().timer() == null) {
       wakeOnTimer();
     } else {
       wake();
@@ -112,23 +136,23 @@ final class JobLoop {
   }
 
   private void wakeOnTimer() {
-    var _ = job.timer.schedule(Duration.ZERO, wake);
+    var _ = job.timer().schedule(Duration.ZERO, wake);
   }
 
   /** Thread-safe. */
   boolean isAsleep(Instant now) {
     return asleep
         && !alarm.isDue(now)
-        && job.status.record().filter(it -> it.isInFuture(now) == futureLogged).isPresent();
+        && job.status().record().filter(it -> it.isInFuture(now) == futureLogged).isPresent();
   }
 
   private boolean isEnding() {
-    return grant.isCancelled() || grant.isFinishing() || moving || failure != null;
+    return isCancelled() || tenure.finishing || moving || failure != null;
   }
 
   private void reconcile() {
     asleep = false;
-    if (ended.isDone()) {
+    if (end != null) {
       return;
     }
     pollRun();
@@ -150,32 +174,31 @@ final class JobLoop {
   }
 
   private void pollRun() {
-    TickRun run = running;
-    if (run == null || !run.poll()) {
+    TickObserver.Result result = running == null ? null : running.poll();
+    if (result == null) {
       return;
     }
     Instant now = job.now();
     double jitter = job.jitter();
-    TickRun.End end = run.finish(grant);
     setUnsaved(
-        requireNonNull(record), it -> rules.end(it, end.outcome(), end.error(), now, jitter));
+        requireNonNull(record), it -> rules.end(it, result.outcome(), result.error(), now, jitter));
     running = null;
     freeSlot();
-    moving = end.outcome() == Outcome.FAILED;
+    moving = result.outcome() == Outcome.FAILED;
   }
 
   private void setUnsaved(JobRecord started, UnaryOperator<JobRecord> end) {
     Attempt attempt = requireNonNull(started.running());
-    job.status.setUnsaved(new JobStatus.Unsaved(grant.fencingToken(), attempt, end));
+    job.status().setUnsaved(new JobStatus.Unsaved(tenure.token, attempt, end));
   }
 
   private void advance() {
-    if (!grant.isHeld() || failure != null || (saving != null && !confirm(saving))) {
+    if (!tenure.isHeld() || failure != null || (saving != null && !confirm(saving))) {
       return;
     }
     JobRecord stored = record;
     if (stored != null && stored.running() != null && running == null) {
-      save(job.status.withUnsavedEnd(stored, grant.fencingToken()));
+      save(job.status().withUnsavedEnd(stored, tenure.token));
     } else if (running == null && isEnding()) {
       freeSlot();
     } else if (stored == null) {
@@ -198,8 +221,8 @@ final class JobLoop {
     Instant now = job.now();
     JobRecord found =
         stored == null
-            ? rules.create(job.owedAfter(now), requests.token())
-            : job.status.withUnsavedEnd(stored, saved.orElseThrow().fencingToken());
+            ? rules.create(owner.owedAfter(now), requests.token())
+            : job.status().withUnsavedEnd(stored, saved.orElseThrow().fencingToken());
     boolean restored = saved.filter(SavedCheckpoint::restored).isPresent();
     Change change = rules.adopt(found, restored, now, job.jitter());
     if (change.record().equals(stored) && !restored) {
@@ -211,19 +234,20 @@ final class JobLoop {
   }
 
   private void rejectUnknown(SavedCheckpoint saved) {
-    job.status.setTroubled();
+    job.status().setTroubled();
     if (requests.pending(0).orElse(null) instanceof JobRequest.Remove) {
       save(rules.remove(requests.token(), job.now()));
     } else if (unknownRecordAlarm == null) {
       unknownRecordAlarm =
-          job.timer.schedule(
-              UNKNOWN_RECORD_TIME,
-              () ->
-                  events.execute(() -> {
-                    moving |= record == null;
-                    reconcile();
-                  }));
-      job.plan.log().unknownRecord(saved.text());
+          job.timer()
+              .schedule(
+                  UNKNOWN_RECORD_TIME,
+                  () ->
+                      events.execute(() -> {
+                        moving |= record == null;
+                        reconcile();
+                      }));
+      job.plan().log().unknownRecord(saved.text());
     }
   }
 
@@ -238,7 +262,7 @@ final class JobLoop {
       }
     }
     if (stored.isInFuture(now) && !futureLogged) {
-      job.plan.log().recordInFuture(stored.settled(), now);
+      job.plan().log().recordInFuture(stored.settled(), now);
     }
     futureLogged = stored.isInFuture(now);
     Change reviewed = rules.review(stored, now);
@@ -261,9 +285,9 @@ final class JobLoop {
   private boolean takeSlot(Instant tick, Instant now) {
     if (slot == null) {
       // On the timer, or the ticks that end immediately would nest.
-      slot = job.host.slots.request(rules.startBy(tick, now), this::wakeOnTimer);
+      slot = owner.host.slots.request(rules.startBy(tick, now), this::wakeOnTimer);
     }
-    return slot.use(job.timer, SLOT_TIME);
+    return slot.use(job.timer(), SLOT_TIME);
   }
 
   private void freeSlot() {
@@ -285,7 +309,7 @@ final class JobLoop {
             new StoreCall<>(
                 job,
                 "save its record",
-                () -> checkpoint.saveAsync(text).thenApply(_ -> true),
+                () -> checkpoint().saveAsync(text).thenApply(_ -> true),
                 this::resume));
     if (confirm(saving)) {
       wake();
@@ -301,7 +325,7 @@ final class JobLoop {
     boolean begins = next.running() != null && (record == null || record.running() == null);
     recorded(next);
     saving = null;
-    save.change().reports().forEach(job.plan.log()::report);
+    save.change().reports().forEach(job.plan().log()::report);
     if (begins && mayRun(next)) {
       run(next.runningTick().orElseThrow());
     }
@@ -311,31 +335,32 @@ final class JobLoop {
   private void recorded(JobRecord stored) {
     record = stored;
     reading = null;
-    job.status.recorded(stored);
+    job.status().recorded(stored);
     if (stored.running() == null) {
-      job.status.setUnsaved(null);
+      job.status().setUnsaved(null);
     }
-    job.sawRecord();
+    owner.sawRecord();
   }
 
   private boolean mayRun(JobRecord started) {
     return !isEnding()
         && (requireNonNull(started.running()).requested()
             || !rules.isTooLate(started.runningTick().orElseThrow(), job.now()))
-        && grant.checkAlive();
+        && tenure.isHeld();
   }
 
   private void run(Instant tick) {
-    running = new TickRun(job, grant.newTick(tick), this::resume);
-    job.status.setUnsaved(null);
-    running.start(job.task);
+    running = new TickObserver(owner.parts, job, tenure, tick, this::resume);
+    job.status().setUnsaved(null);
+    running.start(tenure);
     pollRun();
   }
 
   private void stop() {
     if (running != null) {
-      if (grant.isCancelled()) {
-        running.cancel(grant.cancelReason());
+      String reason = abortReason;
+      if (reason != null) {
+        running.run.abort(reason);
       }
     } else if (!awaitsSave()) {
       end();
@@ -344,12 +369,12 @@ final class JobLoop {
 
   /** A stop waits for the response to a save, and for its retries until the grace ends. */
   private boolean awaitsSave() {
-    if (!grant.isHeld() || failure != null) {
+    if (!tenure.isHeld() || failure != null) {
       return false;
     }
     return saving == null
         ? record != null && record.running() != null
-        : saving.call().awaitsResponse() || !grant.isCancelled();
+        : saving.call().awaitsResponse() || !isCancelled();
   }
 
   private void end() {
@@ -365,17 +390,8 @@ final class JobLoop {
     if (unknownRecordAlarm != null) {
       unknownRecordAlarm.cancel();
     }
-    job.status.grantEnded();
-
-    if (moving) {
-      grant.skipRetryInterval();
-    }
-    events.defer(() -> {
-      if (failure == null) {
-        ended.complete(null);
-      } else {
-        ended.completeExceptionally(failure);
-      }
-    });
+    job.status().grantEnded();
+    end = new End(failure, moving);
+    events.defer(onEnd);
   }
 }

@@ -1,6 +1,5 @@
 package io.leasehold.singleton;
 
-import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.internal.job.JobRules;
 import io.leasehold.internal.time.Ticks;
@@ -24,7 +23,6 @@ final class JobOptions {
   private static final Duration LATENESS_MIN = Duration.ofSeconds(1);
 
   private final LeaseSettings settings;
-  private final LeaseProvider provider;
   private @Nullable Ticks ticks;
   private @Nullable CalendarRule calendar;
   private @Nullable InstantSource clock;
@@ -32,9 +30,8 @@ final class JobOptions {
   private @Nullable Duration maxLateness;
   private boolean atLeastOnce;
 
-  JobOptions(LeaseProvider provider, LeaseSettings settings) {
+  JobOptions(LeaseSettings settings) {
     this.settings = settings;
-    this.provider = provider;
   }
 
   /** Replaces an earlier period, which released programs may rely on. */
@@ -117,7 +114,7 @@ final class JobOptions {
       var _ = schedule.follow(used.instant()); // The statistics then have a next tick.
     }
     JobRules rules = new JobRules(schedule, atLeastOnce, maxLateness, settings.owner());
-    return new JobPlan(schedule, rules, used, timer, random, JobHost.of(provider), timeout, log);
+    return new JobPlan(schedule, rules, used, timer, random, timeout, log);
   }
 
   private static InstantSource defaultClock(@Nullable Timer timer) {

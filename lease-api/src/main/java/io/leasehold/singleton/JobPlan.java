@@ -18,6 +18,5 @@ record JobPlan(
     InstantSource clock,
     @Nullable Timer timer,
     RandomGenerator random,
-    JobHost host,
     @Nullable Duration timeout,
     TickLog log) {}

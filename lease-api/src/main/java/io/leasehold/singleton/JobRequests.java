@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Follows the operator's {@link JobRequest} under one grant. A request can change only while its
  * lease is held, so a watch of that lease says when to read it again, and nothing polls. Confined
- * to its {@link JobLoop}.
+ * to the job's loop.
  */
 final class JobRequests {
 
   /** A failed deletion also ends a grant of the watched lease, so it must not repeat at once. */
   private static final Duration DELETION_INTERVAL = Duration.ofMinutes(1);
 
-  private final ScheduledJob job;
+  private final JobStart job;
   private final Runnable wake;
 
   private @Nullable StoreCall<Optional<SavedCheckpoint>> reading;
@@ -36,7 +36,7 @@ final class JobRequests {
   private long deletedToken;
   private Instant deleteAgainAt = Instant.MIN;
 
-  JobRequests(ScheduledJob job, Runnable wake) {
+  JobRequests(JobStart job, Runnable wake) {
     this.job = job;
     this.wake = wake;
   }
@@ -51,29 +51,29 @@ final class JobRequests {
       stored = result.filter(it -> JobRequest.parse(it.text()).isPresent()).orElse(null);
       known = true;
       if (watch == null && !unavailable) {
-        watch = job.provider.inspector().watch(leaseName(), this::changed);
+        watch = job.provider().inspector().watch(leaseName(), this::changed);
       }
       reading = null;
-      job.status.record().ifPresent(job.status::recorded);
+      job.status().record().ifPresent(job.status()::recorded);
       wake.run(); // The request may have changed again.
     }
     return known;
   }
 
   private String leaseName() {
-    return JobRequest.leaseOf(job.lease.settings().name());
+    return JobRequest.leaseOf(job.settings().name());
   }
 
   private CompletionStage<Optional<SavedCheckpoint>> read() {
     stale = false;
-    return CompletableFuture.completedFuture(job.provider)
+    return CompletableFuture.completedFuture(job.provider())
         .thenCompose(it -> it.inspector().findCheckpoint(leaseName()))
         .exceptionally(failure -> {
           Throwable cause = Futures.unwrap(failure);
           if (cause instanceof LeaseDeniedException
               || cause instanceof UnsupportedOperationException) {
             unavailable = true;
-            job.plan.log().requestsUnavailable(cause);
+            job.plan().log().requestsUnavailable(cause);
             return Optional.empty();
           }
           throw new CompletionException(cause);
@@ -105,10 +105,10 @@ final class JobRequests {
       deletedToken = used.fencingToken();
       deleteAgainAt = now.plus(DELETION_INTERVAL);
       var _ =
-          new JobCleanup(job.provider, job.lease.settings())
+          new JobCleanup(job.provider(), job.settings())
               .deleteRequest(used::equals)
               .exceptionally(failure -> {
-                job.plan.log().deletionFailed("used request", Futures.unwrap(failure));
+                job.plan().log().deletionFailed("used request", Futures.unwrap(failure));
                 return false;
               });
     }

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 /** This node's view of a job. Outlives each stop and start. Thread-safe. */
 final class JobStatus {
 
-  private volatile @Nullable TickRun running;
   private volatile @Nullable JobRecord record;
   private volatile @Nullable Instant lastSuccess;
   private volatile boolean troubled;
@@ -32,14 +31,6 @@ final class JobStatus {
     return known != null && known.token() == token && known.attempt().equals(stored.running())
         ? known.end().apply(stored)
         : stored;
-  }
-
-  void tickStarted(TickRun run) {
-    running = run;
-  }
-
-  void tickStopped() {
-    running = null;
   }
 
   /** Receives the record that the holder has read or saved. */
@@ -66,19 +57,7 @@ final class JobStatus {
   }
 
   boolean isFailing(InstantSource clock) {
-    TickRun run = running;
-    return troubled
-        || (run != null && run.hasTimedOut())
-        || record().filter(it -> it.isFailing(clock.instant())).isPresent();
-  }
-
-  boolean isStuck() {
-    TickRun run = running;
-    return run != null && run.isStuck();
-  }
-
-  Optional<Instant> runningTick() {
-    return Optional.ofNullable(running).map(TickRun::time);
+    return troubled || record().filter(it -> it.isFailing(clock.instant())).isPresent();
   }
 
   Optional<Instant> lastSuccess() {

@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Derives a singleton's statistics from its totals and the state machine of its latest start. */
+/** Derives a singleton's statistics from its totals and its latest start. */
 final class LiveStatistics implements SingletonStatistics {
 
   private final TaskCounts counts;
@@ -19,14 +19,10 @@ final class LiveStatistics implements SingletonStatistics {
   private final Supplier<Optional<Candidacy>> latestStart;
 
   LiveStatistics(
-      TaskCounts counts,
-      JobStatus status,
-      @Nullable JobPlan job,
-      BooleanSupplier isStarted,
-      Supplier<Optional<Candidacy>> latestStart) {
-    this.counts = counts;
-    this.status = status;
-    this.job = job;
+      SingletonParts parts, BooleanSupplier isStarted, Supplier<Optional<Candidacy>> latestStart) {
+    this.counts = parts.counts();
+    this.status = parts.status();
+    this.job = parts.job();
     this.isStarted = isStarted;
     this.latestStart = latestStart;
   }
@@ -44,18 +40,19 @@ final class LiveStatistics implements SingletonStatistics {
   @Override
   public boolean failing() {
     return (job != null && status.isFailing(job.clock()))
+        || run().filter(TaskRun::hasTimedOut).isPresent()
         || startedJob().filter(it -> it.schedule().isFailing()).isPresent()
         || latestStartIs(Candidacy::isFailing);
   }
 
   @Override
   public boolean stuck() {
-    return status.isStuck() || latestStartIs(Candidacy::isStuck);
+    return run().filter(TaskRun::isStuck).isPresent();
   }
 
   @Override
   public boolean waiting() {
-    // A started singleton's state machine is closed only if its provider is.
+    // A started singleton's candidacy is closed only if its provider is.
     return isStarted.getAsBoolean()
         && latestStartIs(it -> it.isWaiting() || it.state() == Singleton.State.CLOSED);
   }
@@ -100,7 +97,7 @@ final class LiveStatistics implements SingletonStatistics {
 
   @Override
   public Optional<Instant> runningTick() {
-    return status.runningTick();
+    return run().filter(it -> job != null && it.isRunning()).map(TaskRun::tickTime);
   }
 
   @Override
@@ -134,6 +131,10 @@ final class LiveStatistics implements SingletonStatistics {
 
   private Optional<JobPlan> startedJob() {
     return Optional.ofNullable(job).filter(_ -> isStarted.getAsBoolean());
+  }
+
+  private Optional<TaskRun> run() {
+    return latestStart.get().flatMap(Candidacy::task);
   }
 
   private boolean latestStartIs(Predicate<Candidacy> condition) {

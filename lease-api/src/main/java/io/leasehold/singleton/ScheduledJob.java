@@ -1,39 +1,29 @@
 package io.leasehold.singleton;
 
 import io.leasehold.Lease;
-import io.leasehold.LeaseProvider;
 import io.leasehold.internal.job.JobRecord;
-import io.leasehold.singleton.SingletonAssembly.TimerUse;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One start of a scheduled singleton, which runs a {@link JobLoop} under each grant. */
-final class ScheduledJob implements Candidacy.Work {
+final class ScheduledJob {
 
   /** A job that seems idle still gets one in this many periodic checks. */
   private static final int IDLE_ROUNDS = 100;
 
-  final LeaseProvider provider;
-  final Lease lease;
-  final JobPlan plan;
-  final Candidacy.Work task;
+  final SingletonParts parts;
+  final JobStart start;
   final JobHost host;
-  final Timer timer;
-  final TaskCounts counts;
-  final JobStatus status;
+  private final Lease lease;
+  private final Candidacy candidacy;
   private final Instant startedAt;
-
-  private final Supplier<TimerUse> timers;
 
   /** Advances a calendar, also without the lease. */
   private final Alarm calendar;
 
-  private volatile @Nullable Candidacy machine;
   private volatile @Nullable JobLoop loop;
   private volatile boolean recordSeen;
   private volatile boolean lookupPending;
@@ -42,32 +32,19 @@ final class ScheduledJob implements Candidacy.Work {
   private int rounds;
 
   ScheduledJob(
-      SingletonAssembly parts,
+      SingletonParts parts,
       JobPlan plan,
       Lease lease,
-      Instant startedAt,
       Timer timer,
-      TaskCounts counts,
-      JobStatus status) {
-    this.provider = parts.provider();
-    this.task = parts.task();
-    this.timers = parts.timers();
-    this.plan = plan;
-    this.host = plan.host();
+      JobHost host,
+      Candidacy candidacy) {
+    this.parts = parts;
+    this.start = new JobStart(parts.provider(), parts.settings(), plan, timer, parts.status());
+    this.host = host;
     this.lease = lease;
-    this.startedAt = startedAt;
-    this.timer = timer;
-    this.counts = counts;
-    this.status = status;
+    this.candidacy = candidacy;
+    this.startedAt = start.now();
     this.calendar = new Alarm(timer, this::followCalendar);
-  }
-
-  Instant now() {
-    return plan.clock().instant();
-  }
-
-  double jitter() {
-    return plan.random().nextDouble();
   }
 
   /**
@@ -97,21 +74,19 @@ final class ScheduledJob implements Candidacy.Work {
     }
   }
 
-  @Override
-  public CompletionStage<?> start(TaskRun grant) {
-    JobLoop next = new JobLoop(this, grant);
-    CompletionStage<Void> ended = next.start();
+  JobLoop newLoop(Tenure tenure, Runnable onEnd) {
+    JobLoop next = new JobLoop(this, tenure, onEnd);
     loop = next;
-    return ended;
+    return next;
   }
 
-  @Override
-  public Timer.Cancellable startChecks(Candidacy of, Timer unused, Duration interval) {
-    machine = of;
+  /** Calls {@link #check} periodically, until the result is cancelled. */
+  Timer.Cancellable startChecks(Duration interval) {
     lookForRecord();
     // On the timer, because a calendar is application code.
     calendar.set(startedAt, startedAt);
-    Timer.Cancellable checks = host.add(this, interval, timers);
+    Timer.Cancellable checks =
+        host.add(this::check, start.plan().timer(), interval, parts.timers());
     return () -> {
       calendar.cancel();
       checks.cancel();
@@ -119,11 +94,11 @@ final class ScheduledJob implements Candidacy.Work {
   }
 
   private void followCalendar() {
-    Instant next = plan.schedule().follow(now());
-    calendar.set(next, now());
+    Instant next = start.plan().schedule().follow(start.now());
+    calendar.set(next, start.now());
     if (!announced) {
       announced = true;
-      plan.schedule().nextAfter(now()).ifPresent(plan.log()::scheduled);
+      start.plan().schedule().nextAfter(start.now()).ifPresent(start.plan().log()::scheduled);
     }
   }
 
@@ -131,7 +106,7 @@ final class ScheduledJob implements Candidacy.Work {
    * The periodic check. It only reads some fields of an idle job. Anything else runs on the job's
    * own timer, so that it cannot delay the checks of other jobs.
    */
-  void check() {
+  private void check() {
     rounds = (rounds + 1) % IDLE_ROUNDS;
     if (checkQueued || (rounds != 0 && isIdle())) {
       return;
@@ -139,7 +114,7 @@ final class ScheduledJob implements Candidacy.Work {
     checkQueued = true;
     boolean queued = false;
     try {
-      var _ = timer.schedule(Duration.ZERO, this::reconcile);
+      var _ = start.timer().schedule(Duration.ZERO, this::reconcile);
       queued = true;
     } finally {
       if (!queued) {
@@ -150,15 +125,13 @@ final class ScheduledJob implements Candidacy.Work {
 
   private boolean isIdle() {
     try {
-      Instant now = now();
+      Instant now = start.now();
       JobLoop current = loop;
-      Candidacy states = machine;
-      return states != null
-          && recordSeen
+      return recordSeen
           && !calendar.isDue(now)
-          && plan.schedule().nextAfter(now).isPresent()
-          && (states.isQueued()
-              || (states.isHolding() && current != null && current.isAsleep(now)));
+          && start.plan().schedule().nextAfter(now).isPresent()
+          && (candidacy.isQueued()
+              || (candidacy.isHolding() && current != null && current.isAsleep(now)));
     } catch (RuntimeException ofApplicationCode) {
       return false; // The full check reports it.
     }
@@ -167,12 +140,9 @@ final class ScheduledJob implements Candidacy.Work {
   private void reconcile() {
     checkQueued = false;
     JobLoop current = loop;
-    Candidacy states = machine;
-    if (states != null) {
-      states.check();
-      if (states.isQueued()) {
-        lookForRecord();
-      }
+    candidacy.check();
+    if (candidacy.isQueued()) {
+      lookForRecord();
     }
     if (current != null) {
       current.wake();

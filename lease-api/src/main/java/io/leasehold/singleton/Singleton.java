@@ -8,15 +8,15 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
 import io.leasehold.internal.concurrent.Futures;
-import io.leasehold.internal.concurrent.LogQueue;
 import io.leasehold.internal.concurrent.Restartable;
 import io.leasehold.internal.concurrent.RunningRecipe.Handle;
 import io.leasehold.internal.concurrent.ShutdownSafeLogger;
+import io.leasehold.internal.concurrent.Stop;
 import io.leasehold.internal.concurrent.ThreadContext;
 import io.leasehold.internal.singleton.ShutdownGrace;
 import io.leasehold.internal.singleton.SingletonListener;
 import io.leasehold.internal.text.DurationText;
-import io.leasehold.singleton.SingletonAssembly.TimerUse;
+import io.leasehold.internal.time.TimerUse;
 import io.leasehold.time.Timer;
 import io.leasehold.time.VirtualTime;
 import java.time.Duration;
@@ -30,7 +30,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadFactory;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -81,63 +81,47 @@ public final class Singleton implements AutoCloseable {
 
   private static final System.Logger LOGGER = ShutdownSafeLogger.of(Singleton.class);
 
-  private final LeaseSettings settings;
-  private final LeaseProvider provider;
-  private final BooleanSupplier onTaskThread;
+  private final SingletonParts parts;
   private final Restartable starts;
-  private final TaskCounts counts = new TaskCounts();
-  private final JobStatus status = new JobStatus();
-
-  /** Null without a schedule. */
-  private final @Nullable JobPlan job;
-
-  private final ShutdownGrace grace;
-
-  /** Whether another recipe has built this singleton, and reports on it. */
-  private final boolean isPart;
 
   /** Null before the first start. */
-  private volatile @Nullable Start latest;
+  private volatile @Nullable Candidacy latest;
+
+  /** The latest start that {@link #stop} has ended, rather than the provider's close. */
+  private final AtomicReference<@Nullable Candidacy> stopped = new AtomicReference<>();
 
   /** Not a method, so that it also works on a test's spy, which is a copy of this object. */
-  final Supplier<Optional<Candidacy>> latestStart =
-      () -> Optional.ofNullable(latest).map(it -> it.stateMachine);
+  private final Supplier<Optional<Candidacy>> latestStart = () -> Optional.ofNullable(latest);
 
-  private Singleton(SingletonAssembly assembly, Builder options, BooleanSupplier onTaskThread) {
-    this.settings = assembly.settings();
-    this.provider = assembly.provider();
-    this.job = assembly.job();
-    this.grace = new ShutdownGrace(options.grace, options.timer, () -> latestStart.get().stream());
-    this.onTaskThread = onTaskThread;
-    this.isPart = options.listener != null;
-    this.starts =
-        new Restartable(settings.name(), () -> begin(assembly.create(counts, status, grace)));
+  private Singleton(Builder options, Task task) {
+    LeaseSettings settings = options.settings;
+    this.parts =
+        new SingletonParts(
+            options.provider,
+            settings,
+            task,
+            options.job.plan(options.timer, options.random),
+            options.listener == null ? new SingletonLog(settings.name()) : options.listener,
+            TimerUse.of(options.timer),
+            new RetryDelay(options.retryInterval, options.random),
+            new ShutdownGrace(options.grace, options.timer, () -> latestStart.get().stream()),
+            new TaskCounts(),
+            new JobStatus());
+    boolean isPartOfAnotherRecipe = options.listener != null;
+    this.starts = new Restartable(settings.name(), () -> begin(isPartOfAnotherRecipe));
   }
 
-  private Start begin(Candidacy stateMachine) {
-    Start next = new Start(stateMachine);
+  private Restartable.Run begin(boolean isPart) {
+    Candidacy next =
+        new Candidacy(parts, isPart ? Optional.empty() : Optional.of(new Handle(this, starts)));
     latest = next;
-    stateMachine.begin(isPart ? Optional.empty() : Optional.of(new Handle(this, starts)));
-    return next;
-  }
-
-  private static final class Start implements Restartable.Run {
-    private final Candidacy stateMachine;
-
-    /** Whether {@link #shutdown} ended this start; false if closing the provider ended it first. */
-    private volatile boolean stopped;
-
-    Start(Candidacy stateMachine) {
-      this.stateMachine = stateMachine;
-    }
-
-    @Override
-    public CompletionStage<Void> shutdown() {
-      if (stateMachine.state() != State.CLOSED) {
-        stopped = true;
+    next.begin();
+    return () -> {
+      if (next.state() != State.CLOSED) {
+        stopped.set(next);
       }
-      return stateMachine.shutdown();
-    }
+      return next.stop(Stop.CLOSE);
+    };
   }
 
   /** The state of a singleton on this node. */
@@ -169,7 +153,9 @@ public final class Singleton implements AutoCloseable {
    */
   @Internal
   public static ShutdownGrace graceOf(Singleton singleton) {
-    return Optional.ofNullable(singleton.grace).orElse(ShutdownGrace.NONE);
+    return Optional.ofNullable(singleton.parts)
+        .map(SingletonParts::grace)
+        .orElse(ShutdownGrace.NONE);
   }
 
   /**
@@ -184,12 +170,12 @@ public final class Singleton implements AutoCloseable {
 
   /** Returns the name of the singleton's lease. */
   public String name() {
-    return settings.name();
+    return parts.settings().name();
   }
 
   /** Returns a live view of this node's counters and problems. */
   public SingletonStatistics statistics() {
-    return new LiveStatistics(counts, status, job, this::isStarted, latestStart);
+    return new LiveStatistics(parts, this::isStarted, latestStart);
   }
 
   /**
@@ -198,19 +184,16 @@ public final class Singleton implements AutoCloseable {
    * #fencingToken()}, which checks the lease's deadline.
    */
   public State state() {
-    Start current = latest;
-    State state = current == null ? State.CLOSED : current.stateMachine.state();
-    boolean canStart = (current == null || current.stopped) && !starts.isClosed();
+    Candidacy current = latest;
+    State state = current == null ? State.CLOSED : current.state();
+    boolean canStart = (current == null || current.equals(stopped.get())) && !starts.isClosed();
     return state == State.CLOSED && canStart ? State.RESTING : state;
   }
 
   /** Returns the token of the task running on this node, or empty if there is none. */
   public OptionalLong fencingToken() {
-    Start current = latest;
-    TaskRun taskRun = current == null ? null : current.stateMachine.taskRun();
-    return taskRun != null && taskRun.checkAlive()
-        ? OptionalLong.of(taskRun.fencingToken())
-        : OptionalLong.empty();
+    Candidacy current = latest;
+    return current == null ? OptionalLong.empty() : current.fencingToken();
   }
 
   /**
@@ -218,7 +201,7 @@ public final class Singleton implements AutoCloseable {
    * There may be several observers. Closing the singleton does not unsubscribe them.
    */
   public Subscription observe(Consumer<LeaseEvent> observer) {
-    return provider.inspector().watch(settings.name(), observer);
+    return parts.provider().inspector().watch(name(), observer);
   }
 
   /**
@@ -234,10 +217,10 @@ public final class Singleton implements AutoCloseable {
     if (cooldown == null || cooldown.isNegative()) {
       throw new IllegalArgumentException("cooldown: must not be null or negative: " + cooldown);
     }
-    Start current = latest;
+    Candidacy current = latest;
     return current == null
         ? CompletableFuture.completedStage(null)
-        : current.stateMachine.stepDown(cooldown);
+        : current.stop(Stop.stepDown(cooldown));
   }
 
   /**
@@ -292,22 +275,20 @@ public final class Singleton implements AutoCloseable {
    */
   @Override
   public void close() {
-    grace.beforeBlockingStop();
-    CompletionStage<Void> closed = shutdown();
-    Start current = latest;
-    if (current == null || onTaskThread.getAsBoolean() || grace.includesCaller()) {
-      return;
-    }
-    if (!grace.awaitStop(closed.toCompletableFuture(), settings.ttl())) {
-      LOGGER.log(
-          System.Logger.Level.WARNING,
-          current.stateMachine.hasWorkEnded()
-              ? "The task of singleton {0} has stopped, but the release was not confirmed within {1}"
-              : "The task of singleton {0} is still running at least {1} after cancellation; its lease will be released when it stops",
-          settings.name(),
-          DurationText.of(settings.ttl()));
-    }
-    LogQueue.SHARED.flush();
+    Duration ttl = parts.settings().ttl();
+    parts
+        .grace()
+        .close(
+            this::shutdown,
+            ttl,
+            () ->
+                LOGGER.log(
+                    System.Logger.Level.WARNING,
+                    latestStart.get().filter(it -> it.workEnded().isDone()).isPresent()
+                        ? "The task of singleton {0} has stopped, but the release was not confirmed within {1}"
+                        : "The task of singleton {0} is still running at least {1} after cancellation; its lease will be released when it stops",
+                    name(),
+                    DurationText.of(ttl)));
   }
 
   /**
@@ -322,19 +303,23 @@ public final class Singleton implements AutoCloseable {
    * @throws IllegalStateException if this singleton has no schedule
    */
   public CompletionStage<Boolean> retire() {
-    JobPlan plan = job;
+    JobPlan plan = parts.job();
     if (plan == null) {
       throw new IllegalStateException(
           "Singleton %s has no schedule, and so no record to delete; call close or shutdown"
               .formatted(name()));
     }
     CompletionStage<Boolean> retired =
-        shutdown().thenCompose(_ -> new JobCleanup(provider, settings).deleteRecordAndRequest());
+        shutdown()
+            .thenCompose(
+                _ -> new JobCleanup(parts.provider(), parts.settings()).deleteRecordAndRequest());
     Subscription delaysClose =
-        provider.beforeClose(() -> {
-          grace.beforeBlockingStop();
-          return retired.exceptionally(_ -> false);
-        });
+        parts
+            .provider()
+            .beforeClose(() -> {
+              parts.grace().beforeBlockingStop();
+              return retired.exceptionally(_ -> false);
+            });
     return retired.whenComplete((_, failure) -> {
       delaysClose.close();
       if (failure != null) {
@@ -345,7 +330,7 @@ public final class Singleton implements AutoCloseable {
 
   @Override
   public String toString() {
-    return "Singleton[%s, %s, %s]".formatted(settings.name(), settings.owner(), state());
+    return "Singleton[%s, %s, %s]".formatted(name(), parts.settings().owner(), state());
   }
 
   /** Configures and starts a singleton. Not thread-safe. */
@@ -367,7 +352,7 @@ public final class Singleton implements AutoCloseable {
     private Builder(LeaseProvider provider, LeaseSettings settings) {
       this.provider = requireNonNull(provider, "provider");
       this.settings = requireNonNull(settings, "settings");
-      this.job = new JobOptions(provider, settings);
+      this.job = new JobOptions(settings);
     }
 
     /**
@@ -650,40 +635,16 @@ public final class Singleton implements AutoCloseable {
      */
     public Singleton build(SingletonTask task) {
       requireNonNull(task, "task");
-      JobPlan plan = job.plan(timer, random);
       ThreadFactory factory =
           threads != null
               ? threads
               : ThreadContext.capture().daemons("singleton-" + settings.name());
-      TaskThreads onThreads = new TaskThreads(task, factory, interruptOnCancel);
-      return build(onThreads, plan, onThreads::isOnTaskThread);
+      return new Singleton(this, new Task.Blocking(task, factory, interruptOnCancel));
     }
 
     /** Like {@link #build}, for a task that needs no dedicated thread. */
     public Singleton buildAsync(AsyncSingletonTask task) {
-      requireNonNull(task, "task");
-      Candidacy.Work work =
-          run -> {
-            run.setTaskThread(Thread.currentThread());
-            try {
-              return task.start(run);
-            } finally {
-              run.setTaskThread(null);
-            }
-          };
-      return build(work, job.plan(timer, random), () -> false);
-    }
-
-    private Singleton build(
-        Candidacy.Work task, @Nullable JobPlan plan, BooleanSupplier onTaskThread) {
-      Timer shared = timer;
-      Supplier<TimerUse> timers = shared == null ? TimerUse.inRealTime() : TimerUse.of(shared);
-      SingletonListener events = listener == null ? new SingletonLog(settings.name()) : listener;
-      RetryDelay retryDelay = new RetryDelay(retryInterval, random);
-      return new Singleton(
-          new SingletonAssembly(provider, settings, task, plan, events, timers, retryDelay),
-          this,
-          onTaskThread);
+      return new Singleton(this, new Task.Async(requireNonNull(task, "task")));
     }
   }
 }

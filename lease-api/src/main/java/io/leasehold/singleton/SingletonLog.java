@@ -66,14 +66,14 @@ final class SingletonLog implements SingletonListener {
   }
 
   @Override
-  public void started(SingletonContext context) {
+  public void granted(long token) {
     isFirstAttempt = false;
     logged.clear();
     LOGGER.log(
         System.Logger.Level.INFO,
         "Singleton {0} started on this node with token {1}",
         name,
-        "" + context.fencingToken());
+        "" + token);
   }
 
   @Override

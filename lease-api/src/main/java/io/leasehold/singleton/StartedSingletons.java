@@ -108,21 +108,21 @@ final class StartedSingletons {
     }
 
     /**
-     * Keeps the other singletons from starting a task and from releasing the run's grant, until
-     * this one calls {@link #release}.
+     * Keeps the other singletons from starting a task and from releasing this grant, until this one
+     * calls {@link #release}.
      *
      * @param acquireAgain runs once a new acquire would be ordered behind their releases
      * @return false if one of them has a task, or has called that method since the acquire. The
      *     provider may still have that release queued, and it would end this grant
      */
-    boolean retain(TaskRun run, Runnable acquireAgain) {
+    boolean retain(Tenure tenure, Runnable acquireAgain) {
       synchronized (GROUPS) {
         if (group.releasing > 0 || awaitsOtherTask()) {
           group.retries().put(this, acquireAgain);
           return false;
         }
         if (group.releases == releasesBeforeAcquire) {
-          group.admitted = new Admitted(this, run);
+          group.admitted = new Admitted(this, tenure);
           return true;
         }
       }
@@ -153,7 +153,7 @@ final class StartedSingletons {
       }
       // Outside the lock, because a provider may block or run callbacks.
       try {
-        if (other != null && other.run().isHeld()) {
+        if (other != null && other.tenure().isHeld()) {
           return CompletableFuture.completedStage(null);
         }
         CompletionStage<Void> released = lease.release();
@@ -176,7 +176,7 @@ final class StartedSingletons {
 
   private record Release(Registration by, AtomicBoolean ended) {}
 
-  private record Admitted(Registration by, TaskRun run) {}
+  private record Admitted(Registration by, Tenure tenure) {}
 
   /** The singletons that share a grant. Each has at most one retry. */
   private static final class Group {

@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A job's request to the store, which is repeated until it succeeds. From its first failure, which
- * is logged, the job is failing. Confined to its {@link JobLoop}.
+ * is logged, the job is failing. Confined to the job's loop.
  */
 final class StoreCall<T> {
 
   private static final Duration RETRY_DELAY_FIRST = Duration.ofMillis(250);
   private static final int DOUBLINGS_MAX = 4;
 
-  private final ScheduledJob job;
+  private final JobStart job;
   private final String action;
   private final Supplier<? extends CompletionStage<T>> request;
   private final Runnable wake;
@@ -34,10 +34,7 @@ final class StoreCall<T> {
    * @param wake makes the loop call {@link #poll}
    */
   StoreCall(
-      ScheduledJob job,
-      String action,
-      Supplier<? extends CompletionStage<T>> request,
-      Runnable wake) {
+      JobStart job, String action, Supplier<? extends CompletionStage<T>> request, Runnable wake) {
     this.job = job;
     this.action = action;
     this.request = request;
@@ -77,17 +74,18 @@ final class StoreCall<T> {
     double factor = (1 << Math.min(failures, DOUBLINGS_MAX)) * (1 + job.jitter() / 4);
     due = false;
     alarm =
-        job.timer.schedule(
-            Duration.ofMillis((long) (RETRY_DELAY_FIRST.toMillis() * factor)),
-            () -> {
-              due = true;
-              wake.run();
-            });
+        job.timer()
+            .schedule(
+                Duration.ofMillis((long) (RETRY_DELAY_FIRST.toMillis() * factor)),
+                () -> {
+                  due = true;
+                  wake.run();
+                });
     sent = null;
     if (!(cause instanceof LeaseNotHeldException)) { // The loss has its own report.
-      job.status.setTroubled();
+      job.status().setTroubled();
       if (failures == 0) {
-        job.plan.log().callFailed(action, cause);
+        job.plan().log().callFailed(action, cause);
       }
     }
     failures = Math.min(failures + 1, DOUBLINGS_MAX);

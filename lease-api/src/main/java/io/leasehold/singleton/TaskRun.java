@@ -1,212 +1,185 @@
 package io.leasehold.singleton;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import io.leasehold.Checkpoint;
-import io.leasehold.Lease;
-import io.leasehold.LeaseLost;
+import io.leasehold.internal.concurrent.FullHeap;
 import io.leasehold.internal.concurrent.Futures;
+import io.leasehold.internal.concurrent.RunningTask;
 import io.leasehold.internal.concurrent.ShutdownSafeLogger;
 import io.leasehold.internal.concurrent.Threads;
+import io.leasehold.internal.singleton.AbortWatch;
+import io.leasehold.internal.text.DurationText;
+import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One run of the task, under one grant. Thread-safe. */
-final class TaskRun implements SingletonContext {
+/**
+ * One call of the application's task, for a singleton, a partition or a tick, and that call's
+ * context. The methods of {@link Work} are confined to the owner's event queue. The others are
+ * thread-safe, so that a loss cancels the task even while that queue is blocked.
+ */
+final class TaskRun implements SingletonContext, RunningTask, Work {
 
   private static final System.Logger LOGGER = ShutdownSafeLogger.of(Singleton.class);
-  private static final String NOT_HELD = "the lease is no longer held";
-  private static final String QUORUM_ADVICE =
-      "; a grace needs a quorum, so stop servers after their clients, and embedded members together or one at a time";
 
+  /** Only moves forward. From {@link #FINISHING} on, the task is cancelled. */
+  private enum Phase {
+    RUNNING,
+    FINISHING,
+    /** The thread is interrupted, and an open transaction cannot commit. */
+    ABORTED,
+    /** Aborted at least a TTL ago. */
+    STUCK,
+    CLOSED
+  }
+
+  /** The owner of a run. */
+  interface Observer {
+    /** Asks for a {@link #poll}. Called on any thread. */
+    void wake();
+
+    /** Called once, and before the cancellation actions unless a loss has run them. */
+    void aborted(String reason);
+
+    void stuck();
+  }
+
+  record Tick(Instant time, @Nullable Duration timeout) {}
+
+  private final Task task;
+  private final Tenure tenure;
+  private final @Nullable Tick tick;
+  private final Timer timer;
+  private final Observer observer;
   private final Object lock = new Object();
-  private final Lease lease;
-  private final long fencingToken;
-  private final @Nullable Instant tickTime;
   private final List<Runnable> actions = new ArrayList<>(0);
-  private volatile boolean cancelled;
-  private volatile String cancelReason = "";
-  private volatile boolean finishing;
-  private volatile boolean skipsRetryInterval;
+  private final CountDownLatch cancellation = new CountDownLatch(1);
+  private final Runnable report = FullHeap.retrying(this::reportIfStopped);
 
-  /** Null unless this run is a job's grant. */
-  private volatile @Nullable Runnable onFinishRequest;
-
-  /** Interrupts the task's thread; null if there is none to interrupt, or after the interrupt. */
-  private @Nullable Runnable interrupt;
-
-  /** Created by the first {@link #sleep}, because most runs never call it. */
-  private @Nullable CountDownLatch sleepers;
-
-  private boolean sleepersWoken;
-
-  /** Whether {@link #cancel()} has run. */
-  private volatile boolean aborted;
-
-  private volatile boolean interruptible;
-  private volatile boolean over;
+  private volatile Phase phase = Phase.RUNNING;
   private volatile boolean stopped;
   private volatile @Nullable Throwable failure;
-  private volatile Runnable onStop = () -> {};
+  private volatile boolean timedOut;
+
+  /** Null unless the lease was reported lost while the task ran. */
   private volatile @Nullable String lossReason;
 
   /** Whether {@link #lose} is running the cancellation actions. */
   private volatile boolean losing;
 
-  /** The latest tick, if this run is a job's grant. */
-  private volatile @Nullable TaskRun tick;
-
-  /** The thread that is inside the application's task, if any. */
+  /** Null outside the task, so that a late interrupt cannot reach other code. */
   private volatile @Nullable Thread taskThread;
 
-  /** The thread that is running cancellation actions, if any. */
   private volatile @Nullable Thread cancellingThread;
 
-  TaskRun(Lease lease, long fencingToken, @Nullable Instant tickTime) {
-    this.lease = lease;
-    this.fencingToken = fencingToken;
-    this.tickTime = tickTime;
-  }
+  /** Whether an abort still has to interrupt the thread. Guarded by the lock. */
+  private boolean interrupts;
 
-  @Override
-  public Instant tickTime() {
-    return tickTime == null ? SingletonContext.super.tickTime() : tickTime;
-  }
+  /** Marks the timeout, and after an abort the time from which the run is stuck. */
+  private Timer.Cancellable alarm = () -> {};
 
-  @Override
-  public long fencingToken() {
-    return fencingToken;
-  }
+  private volatile boolean alarmFired;
+  private @Nullable String abortReason;
 
-  @Override
-  public Checkpoint checkpoint() {
-    if (tickTime != null) {
-      throw new IllegalStateException(
-          "A tick has no checkpoint, because its job keeps its record there; acquire another lease for your position");
-    }
-    return lease.checkpoint(fencingToken);
-  }
+  /** An asynchronous task's stage, until a callback is attached to it. */
+  private @Nullable CompletionStage<?> unobserved;
 
-  @Override
-  public boolean checkAlive() {
-    return !cancelled && isHeld();
-  }
-
-  @Override
-  public boolean isHeld() {
-    if (over) {
-      return false;
-    }
-    if (lease.checkAlive() && lease.fencingToken().orElse(-1) == fencingToken) {
-      return true;
-    }
-    over = true;
-    return false;
-  }
-
-  @Override
-  public Duration remaining() {
-    Duration remaining = lease.remaining();
-    return checkAlive() ? remaining : Duration.ZERO;
-  }
-
-  @Override
-  public boolean isCancelled() {
-    return cancelled;
-  }
-
-  @Override
-  public void onCancel(Runnable action) {
-    synchronized (lock) {
-      if (!cancelled) {
-        actions.add(action);
-        return;
-      }
-    }
-    runLogged(action);
-  }
-
-  @Override
-  public void sleep(Duration duration) throws InterruptedException {
-    try {
-      var _ = sleepers().await(TimeUnit.NANOSECONDS.convert(duration), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
-      if (!cancelled) {
-        throw e;
-      }
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private CountDownLatch sleepers() {
-    synchronized (lock) {
-      if (sleepers == null) {
-        sleepers = new CountDownLatch(sleepersWoken ? 0 : 1);
-      }
-      return sleepers;
-    }
-  }
-
-  /** Sets the action that interrupts the task's thread. It runs at most once. */
-  void onInterrupt(Runnable action) {
-    interruptible = true;
-    synchronized (lock) {
-      if (!aborted) {
-        interrupt = action;
-        return;
-      }
-    }
-    runLogged(action);
-  }
-
-  void setTaskThread(@Nullable Thread thread) {
-    taskThread = thread;
-  }
-
-  /** Returns whether the caller is inside this run's or its tick's task or cancellation actions. */
-  boolean isCaller() {
-    Thread caller = Thread.currentThread();
-    TaskRun latest = tick;
-    return caller.equals(taskThread)
-        || caller.equals(cancellingThread)
-        || (latest != null && latest.isCaller());
-  }
-
-  /**
-   * Returns whether the caller is inside this run's task or tick. Its thread is then no longer
-   * interrupted, because that would disrupt the shutdown that it performs.
-   */
-  boolean exemptCaller() {
-    if (Thread.currentThread().equals(taskThread)) {
-      synchronized (lock) {
-        interrupt = null;
-      }
-      return true;
-    }
-    TaskRun latest = tick;
-    return latest != null && latest.exemptCaller();
-  }
-
-  /**
-   * Returns whether this run's task or tick has called {@code System.exit}, or has stopped while a
-   * cancellation action has.
-   */
-  boolean isInExit() {
-    Thread thread = stopped ? cancellingThread : taskThread;
-    TaskRun latest = tick;
-    return (thread != null && Threads.isInExit(thread)) || (latest != null && latest.isInExit());
+  TaskRun(Task task, Tenure tenure, @Nullable Tick tick, Timer timer, Observer observer) {
+    this.task = task;
+    this.tenure = tenure;
+    this.tick = tick;
+    this.timer = timer;
+    this.observer = observer;
+    this.interrupts = isInterruptible();
   }
 
   boolean isInterruptible() {
-    return interruptible;
+    return task instanceof Task.Blocking blocking && blocking.interruptOnCancel();
   }
 
-  /** Records the end of the task without allocating, so that a full heap cannot hide it. */
-  void stopped(@Nullable Throwable cause) {
-    failure = cause;
+  @Override
+  public void start() {
+    try {
+      if (tick != null && tick.timeout() != null) {
+        setAlarm(tick.timeout());
+      }
+      switch (task) {
+        case Task.Blocking(var body, var threads, _) -> {
+          Thread thread = threads.newThread(() -> call(body));
+          if (thread == null) {
+            throw new IllegalStateException("The thread factory returned null");
+          }
+          thread.start(); // Last, because a failure releases the lease.
+        }
+        case Task.Async(var body) -> {
+          setTaskThread(Thread.currentThread());
+          try {
+            unobserved = requireNonNull(body.start(this), "The task returned no stage");
+          } finally {
+            setTaskThread(null);
+          }
+        }
+      }
+    } catch (Throwable thrown) {
+      stopped(thrown);
+    }
+  }
+
+  private void call(SingletonTask body) {
+    Throwable thrown = null;
+    try {
+      setTaskThread(Thread.currentThread());
+      AbortWatch.runTask(
+          this::forTransactions,
+          () -> {
+            body.run(this);
+            return null;
+          });
+    } catch (Throwable any) {
+      thrown = any;
+    }
+    setTaskThread(null);
+    stopped(thrown);
+    report.run();
+  }
+
+  private void setTaskThread(@Nullable Thread thread) {
+    synchronized (lock) {
+      taskThread = thread;
+      interruptIfAborted();
+    }
+  }
+
+  private void interruptIfAborted() {
+    Thread thread = taskThread;
+    if (interrupts && thread != null && hasReached(Phase.ABORTED)) {
+      interrupts = false;
+      runLogged(thread::interrupt);
+    }
+  }
+
+  private AbortWatch.Phase forTransactions() {
+    if (!isInterruptible()) {
+      // The step must finish. A rollback would lose the record of a call that has taken effect.
+      return AbortWatch.Phase.RUNNING;
+    }
+    // The task can notice a loss, and return early, before the loss is reported.
+    if (lossReason != null || !isHeld()) {
+      return AbortWatch.Phase.LOST;
+    }
+    return hasReached(Phase.ABORTED) ? AbortWatch.Phase.OUT_OF_TIME : AbortWatch.Phase.RUNNING;
+  }
+
+  /** Does not allocate, so that a full heap cannot hide the end of the task. */
+  private void stopped(@Nullable Throwable thrown) {
+    failure = thrown;
     stopped = true;
   }
 
@@ -214,40 +187,89 @@ final class TaskRun implements SingletonContext {
    * Stays false during the cancellation actions of a loss. Otherwise an action that ends the task
    * would release the lease, which may block, before the remaining actions.
    */
-  boolean hasStopped() {
+  private boolean hasStopped() {
     return stopped && !losing;
   }
 
-  /** Sets the only action of {@link #reportIfStopped}, which must be idempotent. */
-  void onStop(Runnable action) {
-    onStop = action;
-  }
-
-  /** Reports the end of this run or its tick. Call it after {@link #stopped} and {@link #lose}. */
+  /** Call after {@link #lose}, which withholds this report. */
   void reportIfStopped() {
-    TaskRun latest = tick;
     if (hasStopped()) {
-      onStop.run();
-    } else if (latest != null) {
-      latest.reportIfStopped();
+      observer.wake();
     }
   }
 
-  /** Returns the context for a tick under this grant, to which {@link #lose} then applies. */
-  TaskRun newTick(Instant time) {
-    TaskRun next = new TaskRun(lease, fencingToken, time);
-    tick = next;
-    String reason = lossReason;
-    if (reason != null) {
-      next.lose(reason);
+  @Override
+  public @Nullable End poll() {
+    if (unobserved != null) {
+      var _ =
+          unobserved.handle((_, thrown) -> {
+            stopped(thrown);
+            reportIfStopped();
+            return null;
+          });
+      unobserved = null;
     }
-    return next;
+    boolean ended = hasStopped(); // Before the loss is read, so that the end cannot overtake it.
+    String loss = lossReason;
+    if (loss != null) {
+      abort(loss);
+    }
+    if (ended) {
+      return end();
+    }
+    if (alarmFired) {
+      alarmFired = false;
+      onAlarm();
+    }
+    return null;
   }
 
-  /**
-   * Cancels the application's task or tick on this thread, unless it has stopped. The event queues,
-   * which may be blocked, catch up through {@link #lossReason}.
-   */
+  private void onAlarm() {
+    if (abortReason != null) {
+      enter(Phase.STUCK);
+      observer.stuck();
+    } else if (tick != null && tick.timeout() != null) {
+      timedOut = true;
+      abort("it exceeded its timeout of " + DurationText.of(tick.timeout()));
+    }
+  }
+
+  private End end() {
+    alarm.cancel();
+    Throwable thrown = failure;
+    Throwable cause = thrown == null ? null : Futures.unwrap(thrown);
+    if (tick != null && cause == null && !isHeld()) {
+      abort(tenure.explainLoss()); // The tick may have noticed the loss, and returned early.
+    }
+    return new End(
+        isCancelled() && cause != null && Interrupts.explain(cause) ? null : cause, false);
+  }
+
+  @Override
+  public void finish() {
+    enter(Phase.FINISHING);
+  }
+
+  /** Reports first, because an action may block, and the process may exit before the task ends. */
+  @Override
+  public void abort(String reason) {
+    boolean first = abortReason == null;
+    try {
+      if (first) {
+        abortReason = reason;
+        alarm.cancel();
+        alarmFired = false;
+        observer.aborted(reason);
+      }
+    } finally {
+      enter(Phase.ABORTED);
+    }
+    if (first && !hasStopped()) { // Last, so that a failing timer cannot keep the task running.
+      setAlarm(tenure.lease.settings().ttl());
+    }
+  }
+
+  /** Aborts the task on this thread, unless it has stopped. {@link #poll} reports that. */
   void lose(String reason) {
     synchronized (lock) {
       if (stopped || lossReason != null) {
@@ -257,131 +279,35 @@ final class TaskRun implements SingletonContext {
       lossReason = reason;
     }
     try {
-      TaskRun latest = tick;
-      if (latest == null) {
-        cancel(reason);
-      } else {
-        latest.lose(reason);
-      }
+      enter(Phase.ABORTED);
     } finally {
       losing = false;
     }
   }
 
-  /**
-   * Explains a loss of this grant. During a grace, the usual cause is that the members have
-   * stopped.
-   */
-  String explain(LeaseLost lost) {
-    return finishing && lost.reason() == LeaseLost.Reason.UNREACHABLE
-        ? "the lease was not renewed in time" + QUORUM_ADVICE
-        : lost.message();
+  @Override
+  public void close() {
+    enter(Phase.CLOSED);
   }
 
-  /** Like {@link #explain}, for a loss that the provider has not reported yet. */
-  String explainUnreportedLoss() {
-    return finishing ? NOT_HELD + QUORUM_ADVICE : NOT_HELD;
+  private void setAlarm(Duration delay) {
+    alarm =
+        timer.schedule(
+            delay,
+            () -> {
+              alarmFired = true;
+              observer.wake();
+            });
   }
 
-  /** Returns null unless the lease was reported lost while the task ran. */
-  @Nullable String lossReason() {
-    return lossReason;
-  }
-
-  @Nullable Throwable failure() {
-    Throwable cause = failure;
-    return cause == null ? null : Futures.unwrap(cause);
-  }
-
-  /**
-   * Begins a graceful stop, without an interrupt. A job starts no new tick, and stays alive. Any
-   * other task is cancelled.
-   */
-  void requestFinish() {
-    Runnable ofJob = onFinishRequest;
-    finishing = true;
-    if (ofJob != null) {
-      ofJob.run();
-    } else {
-      cancelled = true;
-      runCancelActions();
-    }
-  }
-
-  /** Returns whether this grant's tick was cancelled before the grant, as by its timeout. */
-  boolean hasCancelledTick() {
-    TaskRun latest = tick;
-    return !cancelled && latest != null && latest.cancelled;
-  }
-
-  /** Returns whether the application's task, or a tick of this grant, is running. */
-  boolean runsTask() {
-    TaskRun task = isJob() ? tick : this;
-    return task != null && !task.stopped;
-  }
-
-  /** Returns whether this run or its running tick has been cancelled without a grace. */
-  boolean isAborted() {
-    TaskRun latest = tick;
-    return aborted || (latest != null && latest.aborted && !latest.stopped);
-  }
-
-  /** Makes the singleton queue again immediately once this run has ended. */
-  void skipRetryInterval() {
-    skipsRetryInterval = true;
-  }
-
-  boolean skipsRetryInterval() {
-    return skipsRetryInterval;
-  }
-
-  boolean isJob() {
-    return onFinishRequest != null;
-  }
-
-  boolean isFinishing() {
-    return finishing;
-  }
-
-  /**
-   * Makes this run a job's grant, with the action of {@link #requestFinish}. Call it at the start.
-   */
-  void onFinishRequest(Runnable action) {
-    onFinishRequest = action;
-  }
-
-  /** Returns why the task was cancelled, for the log. */
-  String cancelReason() {
-    return cancelReason;
-  }
-
-  void cancel(String reason) {
-    cancelReason = reason;
-    cancel();
-  }
-
-  /** Cancels the task, and interrupts it unless it has stopped. Idempotent. */
-  void cancel() {
-    Runnable due;
-    synchronized (lock) {
-      aborted = true; // First, so that a task that sees its cancellation cannot still commit.
-      cancelled = true;
-      due = interrupt;
-      interrupt = null;
-    }
-    if (due != null && !stopped) {
-      runLogged(due);
-    }
-    runCancelActions();
-  }
-
-  private void runCancelActions() {
+  private void enter(Phase next) {
     Runnable[] due;
     synchronized (lock) {
-      sleepersWoken = true;
-      if (sleepers != null) {
-        sleepers.countDown();
+      if (!hasReached(next)) {
+        phase = next;
       }
+      interruptIfAborted();
+      cancellation.countDown();
       due = actions.toArray(new Runnable[0]);
       actions.clear();
     }
@@ -395,8 +321,117 @@ final class TaskRun implements SingletonContext {
   private static void runLogged(Runnable action) {
     try {
       action.run();
-    } catch (RuntimeException | Error failure) {
-      LOGGER.log(System.Logger.Level.WARNING, "Cancelling a singleton's task failed", failure);
+    } catch (Throwable thrown) {
+      LOGGER.log(System.Logger.Level.WARNING, "Cancelling a singleton's task failed", thrown);
+    }
+  }
+
+  private boolean hasReached(Phase earliest) {
+    return phase.compareTo(earliest) >= 0;
+  }
+
+  /** Returns null unless the run was aborted. Confined like the methods of {@link Work}. */
+  @Nullable String abortReason() {
+    return abortReason;
+  }
+
+  boolean isRunning() {
+    return !stopped;
+  }
+
+  boolean isAborted() {
+    return !stopped && hasReached(Phase.ABORTED);
+  }
+
+  boolean isStuck() {
+    return !stopped && phase == Phase.STUCK;
+  }
+
+  boolean hasTimedOut() {
+    return timedOut;
+  }
+
+  @Override
+  public boolean isCaller() {
+    Thread caller = Thread.currentThread();
+    return caller.equals(taskThread) || caller.equals(cancellingThread);
+  }
+
+  @Override
+  public boolean exemptCaller() {
+    boolean isTask = Thread.currentThread().equals(taskThread);
+    synchronized (lock) {
+      interrupts &= !isTask;
+    }
+    return isTask;
+  }
+
+  @Override
+  public boolean isInExit() {
+    Thread thread = stopped ? cancellingThread : taskThread;
+    return thread != null && Threads.isInExit(thread);
+  }
+
+  @Override
+  public long fencingToken() {
+    return tenure.token;
+  }
+
+  @Override
+  public Instant tickTime() {
+    return tick == null ? SingletonContext.super.tickTime() : tick.time();
+  }
+
+  @Override
+  public Checkpoint checkpoint() {
+    if (tick != null) {
+      throw new IllegalStateException(
+          "A tick has no checkpoint, because its job keeps its record there; acquire another lease for your position");
+    }
+    return tenure.lease.checkpoint(tenure.token);
+  }
+
+  @Override
+  public boolean checkAlive() {
+    return !isCancelled() && isHeld();
+  }
+
+  @Override
+  public boolean isHeld() {
+    return tenure.isHeld();
+  }
+
+  @Override
+  public Duration remaining() {
+    Duration remaining = tenure.lease.remaining();
+    return checkAlive() ? remaining : Duration.ZERO;
+  }
+
+  @Override
+  public boolean isCancelled() {
+    return phase != Phase.RUNNING;
+  }
+
+  @Override
+  public void onCancel(Runnable action) {
+    synchronized (lock) {
+      if (!isCancelled()) {
+        actions.add(action);
+        return;
+      }
+    }
+    runLogged(action);
+  }
+
+  @Override
+  public void sleep(Duration duration) throws InterruptedException {
+    try {
+      var _ = cancellation.await(NANOSECONDS.convert(duration), NANOSECONDS);
+    } catch (InterruptedException e) {
+      if (!isCancelled()) {
+        throw e;
+      }
+      Thread.currentThread().interrupt();
     }
   }
 }

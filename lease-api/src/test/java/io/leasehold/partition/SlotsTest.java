@@ -56,9 +56,7 @@ final class SlotsTest {
     slots.closeAll();
     group.settle();
     CompletableFuture<?> closed =
-        assertThat(started)
-            .extracting("latest.stateMachine.closed", type(CompletableFuture.class))
-            .actual();
+        assertThat(started).extracting("latest.closed", type(CompletableFuture.class)).actual();
     int before = closed.getNumberOfDependents();
 
     slots.reconcile();

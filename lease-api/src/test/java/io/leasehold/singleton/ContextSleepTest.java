@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.leasehold.LeaseSettings;
 import java.lang.reflect.InvocationHandler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -21,8 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ValueSource(booleans = {false, true})
 final class ContextSleepTest extends JobTestBase {
 
-  private final TaskRun run =
-      new TaskRun(cluster.node("a").lease(LeaseSettings.of(name, "a", ttl)), 1, null);
+  private final Singleton singleton = start(builder("a"));
+  private final SingletonContext run = job.last().context;
   private final SingletonContext context;
 
   ContextSleepTest(boolean wrapped) {
@@ -59,15 +58,15 @@ final class ContextSleepTest extends JobTestBase {
             });
     await().until(() -> sleeper.getState() == Thread.State.TIMED_WAITING);
 
-    run.requestFinish();
+    var _ = singleton.stop();
 
     assertThat(woke).succeedsWithin(ofMinutes(1));
   }
 
   @Test
   void keepsTheInterruptOfACancellation() throws Exception {
-    run.onInterrupt(Thread.currentThread()::interrupt);
-    run.cancel();
+    var _ = singleton.stop();
+    Thread.currentThread().interrupt();
 
     context.sleep(ofDays(1));
 

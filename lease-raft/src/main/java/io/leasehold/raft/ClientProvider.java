@@ -7,8 +7,10 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
 import io.leasehold.TimedLease;
 import io.leasehold.internal.concurrent.Futures;
+import io.leasehold.internal.concurrent.ProviderAtExit;
 import io.leasehold.internal.concurrent.RunningWork;
 import io.leasehold.internal.provider.Arguments;
+import io.leasehold.internal.provider.Lockable;
 import io.leasehold.internal.singleton.AbortWatch;
 import io.leasehold.raft.internal.lease.LeaseClient;
 import io.leasehold.raft.internal.meters.ClientMetrics;
@@ -41,6 +43,7 @@ final class ClientProvider implements LeaseProvider {
   private final long closeWaitNanos;
   private final List<AutoCloseable> closedLast;
   private final RunningWork work;
+  private final ProviderAtExit atExit;
   private final AtomicReference<@Nullable Thread> closer = new AtomicReference<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private volatile @Nullable CompletableFuture<Void> longStep;
@@ -61,7 +64,7 @@ final class ClientProvider implements LeaseProvider {
     this.closeWaitNanos = settings.closeTimeout().plusMillis(500).toNanos();
     this.closedLast = closedLast;
     this.work = new RunningWork(settings.ticksMax());
-    work.awaitAtExit(client::usesLocks);
+    this.atExit = new ProviderAtExit(work, client::usesLocks);
   }
 
   ClientRuntime runtime() {
@@ -70,6 +73,10 @@ final class ClientProvider implements LeaseProvider {
 
   RunningWork work() {
     return work;
+  }
+
+  ProviderAtExit atExit() {
+    return atExit;
   }
 
   LeaseClient client() {
@@ -87,8 +94,7 @@ final class ClientProvider implements LeaseProvider {
     if (runtime.isClosing()) {
       throw new IllegalStateException("This provider is closed; start a new one");
     }
-    work.allow(settings.ttl());
-    return client.lease(settings);
+    return Lockable.under(work, client.lease(settings));
   }
 
   @Override

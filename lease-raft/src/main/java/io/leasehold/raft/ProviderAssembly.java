@@ -112,7 +112,7 @@ final class ProviderAssembly {
         new ClientProvider(transport, runtime, newSessionIds, settings, metrics, opened);
     requireNonNull(deadlines).onSuspend(provider.client()::suspended);
     if (shutdownHook) {
-      closeLast(provider.work().closeAtExit(provider::close));
+      closeLast(provider.atExit().close(provider::close));
     }
     return provider;
   }

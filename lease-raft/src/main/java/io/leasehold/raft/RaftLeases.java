@@ -12,7 +12,7 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
 import io.leasehold.TimedLease;
-import io.leasehold.internal.concurrent.RunningWork;
+import io.leasehold.internal.concurrent.ProviderAtExit;
 import io.leasehold.internal.concurrent.VirtualThreads;
 import io.leasehold.internal.provider.RandomIds;
 import io.leasehold.raft.internal.admin.EndpointAdmin;
@@ -525,14 +525,14 @@ public final class RaftLeases implements LeaseProvider {
     /** Keeps the member voting, in a close or at the JVM's exit, while others finish their work. */
     private void lingerForOthers(
         StoreInternals store, ClientProvider provider, ProviderAssembly assembly) {
-      RunningWork work = provider.work();
+      ProviderAtExit exit = provider.atExit();
       store.reportWork(() ->
-          work.isStopping()
-              ? new WorkState(true, work.stillNeeds())
-              : new WorkState(false, work.wouldNeed()));
+          provider.work().isStopping()
+              ? new WorkState(true, exit.stillNeeds())
+              : new WorkState(false, exit.wouldNeed()));
       assembly.closeFirst(provider.longStep(store::linger));
       if (!shutdownHook) {
-        assembly.closeLast(work.afterRecipesAtExit(store::linger));
+        assembly.closeLast(exit.afterRecipes(store::linger));
       }
     }
 

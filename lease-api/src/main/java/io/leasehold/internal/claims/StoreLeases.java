@@ -12,6 +12,7 @@ import io.leasehold.internal.concurrent.RunningWork;
 import io.leasehold.internal.provider.Arguments;
 import io.leasehold.internal.provider.CallbackThreads;
 import io.leasehold.internal.provider.Callbacks;
+import io.leasehold.internal.provider.Lockable;
 import io.leasehold.internal.provider.RandomIds;
 import io.leasehold.internal.provider.SuspendDetector;
 import io.leasehold.time.ExecutorTimer;
@@ -87,8 +88,7 @@ public final class StoreLeases implements LeaseProvider {
       throw new InvalidLeaseArgumentException(
           "value", "must be empty: this store does not keep values; omit it or use the Raft store");
     }
-    work.allow(settings.ttl());
-    return client.call(() -> newHandle(settings));
+    return Lockable.under(work, client.call(() -> newHandle(settings)));
   }
 
   private Lease newHandle(LeaseSettings settings) {

@@ -1,11 +1,14 @@
 package io.leasehold.internal.concurrent;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 
 /** Helpers for completion stages. */
 public final class Futures {
@@ -14,6 +17,12 @@ public final class Futures {
   public static Throwable unwrap(Throwable failure) {
     Throwable cause = failure.getCause();
     return failure instanceof CompletionException && cause != null ? unwrap(cause) : failure;
+  }
+
+  /** Returns a future that completes once all stages have. */
+  public static CompletableFuture<Void> allOf(Stream<? extends CompletionStage<?>> stages) {
+    return CompletableFuture.allOf(
+        stages.map(CompletionStage::toCompletableFuture).toArray(CompletableFuture<?>[]::new));
   }
 
   /**

@@ -1,10 +1,8 @@
 package io.leasehold.internal.concurrent;
 
-import io.leasehold.LeaseLimits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
@@ -13,14 +11,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  */
 final class RecipesAtExit {
 
-  /** The time in which an interrupted task can end, and a release be confirmed. */
-  private static final Duration ALLOWANCE = Duration.ofSeconds(1);
-
   private static final Duration SEARCH_INTERVAL = Duration.ofMillis(500);
 
   private final List<RunningRecipe> recipes;
   private final Queue<RunningRecipe> unstopped;
-  private final long startNanos = System.nanoTime();
   private int unstoppedAtLastPoll;
 
   RecipesAtExit(List<RunningRecipe> recipes) {
@@ -31,13 +25,8 @@ final class RecipesAtExit {
 
   void finish() {
     searchForExits(Duration.ZERO);
-    CompletableFuture<?>[] ready =
-        recipes.stream()
-            .filter(RunningRecipe::runsTask)
-            .map(recipe -> recipe.readyForExit().toCompletableFuture())
-            .toArray(CompletableFuture<?>[]::new);
-    RunningWork.waitWhile(this::poll, LeaseLimits.TTL_MAX);
-    var _ = Futures.awaitUninterruptibly(CompletableFuture.allOf(ready), ALLOWANCE);
+    var ready = recipes.stream().map(it -> it.runsTask() ? it.readyForExit() : it.workEnded());
+    var _ = StopWait.EXIT.await(Futures.allOf(ready), this::poll, () -> {});
   }
 
   /**
@@ -48,7 +37,9 @@ final class RecipesAtExit {
     Threads.after(delay, JvmExit.NAME)
         .execute(() -> {
           searchForExits(SEARCH_INTERVAL);
-          recipes.forEach(RunningRecipe::abandonIfTaskExits);
+          recipes.stream()
+              .filter(it -> it.task().filter(RunningTask::isInExit).isPresent())
+              .forEach(it -> it.stop(Stop.TASK_EXITS));
         });
   }
 
@@ -57,20 +48,19 @@ final class RecipesAtExit {
    * {@code System.exit} never returns. So other threads stop the recipes, and a stalled one is
    * replaced.
    */
-  private boolean poll() {
+  private boolean poll(Duration waited) {
     int left = unstopped.size();
     if (left > 0 && left == unstoppedAtLastPoll && !JvmExit.tryStart(this::stopAll)) {
       stopAll();
     }
     unstoppedAtLastPoll = left;
     // The end of its grace aborts a task. This limit applies only if its recipe is blocked.
-    long elapsedNanos = System.nanoTime() - startNanos;
-    return recipes.stream().anyMatch(recipe -> recipe.neededGrace().toNanos() > elapsedNanos);
+    return recipes.stream().anyMatch(it -> it.neededGrace().compareTo(waited) > 0);
   }
 
   private void stopAll() {
     for (RunningRecipe next = unstopped.poll(); next != null; next = unstopped.poll()) {
-      next.stopAtExit();
+      var _ = next.stop(Stop.EXIT);
     }
   }
 }

@@ -17,32 +17,29 @@ public interface RunningRecipe {
   /** Returns empty for a singleton that is part of another recipe. */
   Optional<Handle> handle();
 
-  /** Ends this start gracefully, and completes once its task has stopped. Idempotent. */
-  CompletionStage<Void> stopWork();
+  /** Returns a stage that completes once the lease is released. Idempotent. */
+  CompletionStage<Void> stop(Stop request);
 
-  /** Like {@link #stopWork}, for the JVM's exit, during which other hooks may still be working. */
-  default void stopAtExit() {
-    var _ = stopWork();
-  }
+  /** Returns a stage that completes once a stop has ended or abandoned the work of this start. */
+  CompletionStage<Void> workEnded();
 
-  /** Ends every wait for this start if its task is inside {@code System.exit}. */
-  default void abandonIfTaskExits() {}
-
-  /** Keeps {@link #stopWork} from waiting for the caller, and from interrupting it. */
-  default void abandonIfCaller() {}
-
-  /** Returns whether {@link #stopWork} has completed although the task may still be working. */
-  default boolean isAbandoned() {
-    return false;
-  }
-
-  /** Returns a stage that completes once {@link #stopAtExit} has nothing more to do. */
+  /** Returns a stage that completes once {@link Stop#EXIT} has nothing more to do. */
   default CompletionStage<?> readyForExit() {
     return closed();
   }
 
   /** Returns a stage that completes once this start has ended and released its leases. */
   CompletionStage<Void> closed();
+
+  /** Returns the latest call of the task under the current grant. A worker has none of its own. */
+  default Optional<? extends RunningTask> task() {
+    return Optional.empty();
+  }
+
+  /** Returns whether the work {@linkplain #workEnded counts as ended} but may still run. */
+  default boolean isAbandoned() {
+    return false;
+  }
 
   /** Returns false on virtual time, which nothing advances during the JVM's exit. */
   boolean isInRealTime();
@@ -51,5 +48,7 @@ public interface RunningRecipe {
   boolean runsTask();
 
   /** Returns the length of the grace, or zero once the work has ended or has been aborted. */
-  Duration neededGrace();
+  default Duration neededGrace() {
+    return Duration.ZERO;
+  }
 }

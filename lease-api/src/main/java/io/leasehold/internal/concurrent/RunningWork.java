@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -39,22 +39,16 @@ public final class RunningWork {
 
   private static final System.Logger LOGGER = ShutdownSafeLogger.of(RunningWork.class);
 
-  private static final Duration POLL = Duration.ofMillis(10);
-
   private final Object lock = new Object();
   private final Set<Entry> entries = new LinkedHashSet<>();
   private final List<Consumer<RunningRecipe>> observers = new CopyOnWriteArrayList<>();
-  private final List<BooleanSupplier> holds = new CopyOnWriteArrayList<>();
-  private final AtomicLong longestTtlNanos = new AtomicLong();
+  private final AtomicLong limitNanos = new AtomicLong();
   private @Nullable CompletableFuture<Void> stopped;
   private int recipesInRealTime;
   private Subscription exit = () -> {};
   private final Set<Object> stops = new HashSet<>();
-  private final Set<Object> contexts = ConcurrentHashMap.newKeySet();
   private final Set<Object> rejections = ConcurrentHashMap.newKeySet();
   private long stoppingSinceNanos;
-  private volatile boolean closesAtExit;
-  private volatile boolean awaitsHolds;
   private final Map<Class<?>, Object> shared = new ConcurrentHashMap<>();
   private final int ticksMax;
 
@@ -169,17 +163,6 @@ public final class RunningWork {
     return () -> observers.remove(observer);
   }
 
-  /** Records that an application context uses the provider, until the result is closed. */
-  public Subscription addContext(Object context) {
-    contexts.add(context);
-    return () -> contexts.remove(context);
-  }
-
-  /** Returns whether another context uses the provider too, whose work may have to continue. */
-  public boolean hasContextBesides(Object context) {
-    return contexts.stream().anyMatch(other -> !other.equals(context));
-  }
-
   /** Ends each recipe that starts from now on before it runs a task, until the result is closed. */
   public Subscription rejectRecipes() {
     Object key = new Object();
@@ -187,14 +170,14 @@ public final class RunningWork {
     return () -> rejections.remove(key);
   }
 
-  /** Raises the {@link #limit()} to at least the TTL of a requested lease. */
-  public void allow(Duration ttl) {
-    longestTtlNanos.accumulateAndGet(ttl.toNanos(), Math::max);
+  /** Raises the {@link #limit()} to at least the TTL of a lease, or the wait of a recipe. */
+  public void allow(Duration time) {
+    limitNanos.accumulateAndGet(time.toNanos(), Math::max);
   }
 
-  /** Returns the timeout for stopping all work, which is the longest TTL requested. */
+  /** Returns the timeout for stopping all work. */
   public Duration limit() {
-    return Duration.ofNanos(longestTtlNanos.get());
+    return Duration.ofNanos(limitNanos.get());
   }
 
   /** Records that all work is being stopped. Close the result if the work resumes. */
@@ -220,8 +203,8 @@ public final class RunningWork {
     }
   }
 
-  /** Returns for how long the stopping work may still need its leases; zero if there is none. */
-  public Duration stillNeeds() {
+  /** Returns what is left of the longest grace of the stopping work, including a further one. */
+  Duration stillNeeds(Duration further) {
     long elapsedNanos;
     synchronized (lock) {
       if (stops.isEmpty()) {
@@ -229,74 +212,26 @@ public final class RunningWork {
       }
       elapsedNanos = System.nanoTime() - stoppingSinceNanos;
     }
-    Stream<Duration> ofHolds = Stream.of(awaitsHolds ? DEFAULT_GRACE : Duration.ZERO);
     return longest(
-        Stream.concat(ofHolds, entries().stream().map(Entry::neededGrace))
+        Stream.concat(Stream.of(further), entries().stream().map(Entry::neededGrace))
             .map(grace -> grace.minusNanos(elapsedNanos)));
   }
 
-  /** Returns for how long the running work could need its leases if the JVM began to exit now. */
-  public Duration wouldNeed() {
-    Duration longest = closesAtExit && hasOpenHold() ? DEFAULT_GRACE : Duration.ZERO;
-    // A loop, because each poll of a peer runs this for all jobs.
-    for (Entry entry : entries()) {
-      if (entry.recipe != null && entry.recipe.runsTask()) {
-        Duration grace = entry.neededGrace();
-        longest = grace.compareTo(longest) > 0 ? grace : longest;
-      }
-    }
-    return longest;
-  }
-
-  /** Runs a blocking action at the JVM's exit, once the recipes no longer need their leases. */
-  public Subscription afterRecipesAtExit(Runnable action) {
-    return JvmExit.registerBlocking(() -> {
-      var _ = markStopping();
-      waitWhile(() -> stillNeeds().isPositive(), stillNeeds());
-      action.run();
-    });
-  }
-
-  private boolean hasOpenHold() {
-    return holds.stream().anyMatch(BooleanSupplier::getAsBoolean);
+  /** Returns the longest grace of the running tasks and ticks. */
+  Duration graceOfTasks() {
+    return longest(
+        entries().stream()
+            .filter(it -> it.recipe != null && it.recipe.runsTask())
+            .map(Entry::neededGrace));
   }
 
   private static Duration longest(Stream<Duration> durations) {
-    return durations
-        .filter(Duration::isPositive)
-        .max(Comparator.naturalOrder())
-        .orElse(Duration.ZERO);
-  }
-
-  /** Registers a test for scopes, locks or permits that {@link #closeAtExit} waits for. */
-  public void awaitAtExit(BooleanSupplier open) {
-    holds.add(open);
-  }
-
-  /** Closes the provider at the JVM's exit, once no hold is open or the default grace has ended. */
-  public Subscription closeAtExit(Runnable close) {
-    closesAtExit = true;
-    ThreadContext context = ThreadContext.capture();
-    return JvmExit.registerBlocking(() -> {
-      awaitsHolds = hasOpenHold();
-      var _ = markStopping();
-      waitWhile(this::hasOpenHold, DEFAULT_GRACE);
-      awaitsHolds = false;
-      context.run(close);
-    });
+    return durations.reduce(Duration.ZERO, BinaryOperator.maxBy(Comparator.naturalOrder()));
   }
 
   private void finishRecipes() {
     var _ = markStopping();
     new RecipesAtExit(recipes()).finish();
-  }
-
-  static void waitWhile(BooleanSupplier condition, Duration limit) {
-    long start = System.nanoTime();
-    CompletableFuture<Void> never = new CompletableFuture<>();
-    while (condition.getAsBoolean() && System.nanoTime() - start < limit.toNanos()) {
-      var _ = Futures.awaitUninterruptibly(never, POLL);
-    }
   }
 
   /**
@@ -316,10 +251,7 @@ public final class RunningWork {
     }
     var _ = markStopping();
     due.forEach(Entry::stop);
-    var _ =
-        CompletableFuture.allOf(
-                due.stream().map(it -> it.ended).toArray(CompletableFuture<?>[]::new))
-            .thenRun(() -> all.complete(null));
+    var _ = Futures.allOf(due.stream().map(it -> it.ended)).thenRun(() -> all.complete(null));
     return all.copy();
   }
 
@@ -328,7 +260,9 @@ public final class RunningWork {
    * interrupt is preserved and does not shorten the wait. A task does not wait for itself.
    */
   public void run() {
-    recipes().forEach(RunningRecipe::abandonIfCaller);
+    recipes().stream()
+        .filter(it -> it.task().filter(RunningTask::exemptCaller).isPresent())
+        .forEach(it -> it.stop(Stop.TASK_CLOSES_PROVIDER));
     if (!Futures.awaitUninterruptibly(begin(), limit())) {
       LOGGER.log(
           System.Logger.Level.WARNING,
@@ -361,7 +295,11 @@ public final class RunningWork {
 
     @Override
     public CompletionStage<Void> get() {
-      return recipe == null ? CompletableFuture.completedStage(null) : recipe.stopWork();
+      if (recipe == null) {
+        return CompletableFuture.completedStage(null);
+      }
+      var _ = recipe.stop(Stop.PROVIDER_CLOSE);
+      return recipe.workEnded();
     }
   }
 

@@ -3,6 +3,7 @@ package io.leasehold.internal.provider;
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
 import io.leasehold.Subscription;
+import io.leasehold.internal.concurrent.RunningWork;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,7 @@ public abstract class Lockable {
   private static final ThreadLocal<@Nullable List<Lockable>> LOOKUP = new ThreadLocal<>();
 
   private @Nullable LockGate gate;
+  private volatile @Nullable RunningWork work;
 
   /** A built-in provider's own handle, which needs no lookup. */
   public interface Handle {
@@ -52,6 +54,18 @@ public abstract class Lockable {
     if (state != null) {
       state.locked();
     }
+  }
+
+  /** Makes a provider's new handle count towards the limit of its work, and lead to that work. */
+  public static Lease under(RunningWork work, Lease handle) {
+    work.allow(handle.settings().ttl());
+    ((Handle) handle).state().work = work;
+    return handle;
+  }
+
+  /** Returns the work of a handle's provider, however that is decorated. */
+  public static Optional<RunningWork> workBehind(Lease lease) {
+    return Optional.ofNullable(behind(lease)).map(state -> state.work);
   }
 
   /** Returns the gate of all locks that may share a grant with a lock on this lease. */

@@ -2,10 +2,14 @@ package io.leasehold.internal.singleton;
 
 import io.leasehold.LeaseLimits;
 import io.leasehold.internal.concurrent.Futures;
+import io.leasehold.internal.concurrent.LogQueue;
+import io.leasehold.internal.concurrent.RunningRecipe;
+import io.leasehold.internal.concurrent.RunningTask;
 import io.leasehold.internal.concurrent.RunningWork;
+import io.leasehold.internal.concurrent.Stop;
+import io.leasehold.internal.concurrent.StopWait;
 import io.leasehold.internal.text.DurationText;
 import io.leasehold.internal.time.TimerDecorator;
-import io.leasehold.singleton.Singleton;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,46 +17,34 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@linkplain Singleton.Builder#shutdownGrace grace} of a singleton, or of a worker's
- * partitions. It lets a blocking close wait for the grace, and a framework shorten it. Thread-safe.
+ * The {@code shutdownGrace} of a singleton, or of a worker's partitions. It lets a blocking close
+ * wait for the grace, and a framework shorten it. Thread-safe.
  */
 public final class ShutdownGrace {
-
-  /** A started singleton. */
-  public interface Machine {
-    boolean usesGrace();
-
-    void endGrace(String why);
-
-    /** Returns whether the caller is inside the task or its cancellation actions. */
-    boolean isCaller();
-
-    /** Returns whether the caller is inside the task, which is then no longer interrupted. */
-    boolean exemptCaller();
-
-    CompletionStage<Void> closed();
-  }
 
   /** The grace of a mock. */
   public static final ShutdownGrace NONE = new ShutdownGrace(Duration.ZERO, null, Stream::empty);
 
+  private static final Stop NO_VIRTUAL_GRACE =
+      Stop.endOfGrace("close() does not wait for the default shutdownGrace on virtual time");
+
   private final @Nullable Duration configured;
   private final boolean onVirtualTime;
-  private final Supplier<Stream<? extends Machine>> machines;
+  private final Supplier<Stream<? extends RunningRecipe>> starts;
 
   public ShutdownGrace(
       @Nullable Duration configured,
       @Nullable Timer timer,
-      Supplier<Stream<? extends Machine>> machines) {
+      Supplier<Stream<? extends RunningRecipe>> starts) {
     this.configured = configured;
     this.onVirtualTime = TimerDecorator.virtualTimeBehind(timer).isPresent();
-    this.machines = machines;
+    this.starts = starts;
   }
 
   /**
@@ -64,8 +56,7 @@ public final class ShutdownGrace {
       @Nullable Duration configured,
       @Nullable Timer timer,
       Supplier<Stream<ShutdownGrace>> graces) {
-    return new ShutdownGrace(
-        configured, timer, () -> graces.get().flatMap(it -> it.machines.get()));
+    return new ShutdownGrace(configured, timer, () -> graces.get().flatMap(it -> it.starts.get()));
   }
 
   /** Returns a builder's argument, or rejects it. */
@@ -96,12 +87,7 @@ public final class ShutdownGrace {
 
   /** Ends the graces that have begun, and omits the others. The reason appears in the warning. */
   public void end(String reason) {
-    machines.get().forEach(machine -> machine.endGrace(reason));
-  }
-
-  /** Returns whether the caller is inside one of the tasks or their cancellation actions. */
-  public boolean includesCaller() {
-    return machines.get().anyMatch(Machine::isCaller);
+    starts.get().forEach(it -> it.stop(Stop.endOfGrace(reason)));
   }
 
   /**
@@ -111,38 +97,36 @@ public final class ShutdownGrace {
    * @return the end of the other tasks, or empty if the caller is none of the tasks
    */
   public Optional<CompletableFuture<Void>> exemptCaller() {
-    List<Machine> others = new ArrayList<>(machines.get().toList());
-    if (!others.removeIf(Machine::exemptCaller)) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        CompletableFuture.allOf(
-            others.stream()
-                .map(other -> other.closed().toCompletableFuture())
-                .toArray(CompletableFuture<?>[]::new)));
+    List<RunningRecipe> others = new ArrayList<>(starts.get().toList());
+    return others.removeIf(it -> it.task().filter(RunningTask::exemptCaller).isPresent())
+        ? Optional.of(Futures.allOf(others.stream().map(RunningRecipe::closed)))
+        : Optional.empty();
   }
 
-  /** False for the default grace on virtual time, which a blocked test cannot advance. */
-  public boolean appliesToBlockingStop() {
-    return !onVirtualTime || configured != null;
+  /** Returns the stop that omits the default grace on virtual time, for a caller that blocks. */
+  public Optional<Stop> withoutVirtualGrace() {
+    return onVirtualTime && configured == null ? Optional.of(NO_VIRTUAL_GRACE) : Optional.empty();
   }
 
   /** Call before a stop for which this thread will block. It may omit the grace. */
   public void beforeBlockingStop() {
-    if (!appliesToBlockingStop()) {
-      end("close() does not wait for the default shutdownGrace on virtual time");
-    }
+    withoutVirtualGrace().ifPresent(stop -> starts.get().forEach(it -> it.stop(stop)));
   }
 
-  /**
-   * Waits for a stop for up to the TTL, plus the grace if a task needs it. An interrupt is
-   * preserved and does not shorten the wait.
-   *
-   * @return whether the stop has completed
-   */
-  public boolean awaitStop(Future<?> stopped, Duration ttl) {
-    return Futures.awaitUninterruptibly(stopped, ttl)
-        || (machines.get().anyMatch(Machine::usesGrace)
-            && Futures.awaitUninterruptibly(stopped, length()));
+  public StopWait blockingWait(Duration ttl) {
+    return StopWait.ofClose(withoutVirtualGrace().isPresent() ? Duration.ZERO : length(), ttl);
+  }
+
+  /** Shuts the recipe down, and waits unless the caller is one of its tasks or their actions. */
+  public void close(Supplier<CompletionStage<Void>> shutdown, Duration ttl, Runnable onTimeout) {
+    beforeBlockingStop();
+    CompletableFuture<Void> closed = shutdown.get().toCompletableFuture();
+    if (starts.get().noneMatch(it -> it.task().filter(RunningTask::isCaller).isPresent())) {
+      Predicate<Duration> inGrace = _ -> starts.get().anyMatch(it -> it.neededGrace().isPositive());
+      if (!blockingWait(ttl).await(closed, inGrace, () -> {})) {
+        onTimeout.run();
+      }
+      LogQueue.SHARED.flush();
+    }
   }
 }

@@ -1,6 +1,6 @@
 package io.leasehold.internal.singleton;
 
-import io.leasehold.singleton.SingletonContext;
+import io.leasehold.internal.concurrent.RunningTask;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -16,8 +16,11 @@ public interface SingletonListener {
   /** Reports a failed acquire, which is retried after the retry interval. */
   void acquireFailed(Throwable cause);
 
-  /** Reports that the lease is held, just before the task starts. */
-  void started(SingletonContext context);
+  /** Reports that the lease is held. */
+  default void granted(long token) {}
+
+  /** Reports that a task without ticks is about to start. */
+  default void started(RunningTask task) {}
 
   /**
    * Reports that the task is about to be cancelled, or that a loss has just cancelled it. For a

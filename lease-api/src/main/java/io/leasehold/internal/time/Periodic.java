@@ -1,5 +1,6 @@
 package io.leasehold.internal.time;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.leasehold.internal.concurrent.FullHeap;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -30,8 +31,10 @@ public final class Periodic implements Timer.Cancellable {
   }
 
   /** Schedules the first run, one period from now. Call it once. */
-  public void start() {
+  @CanIgnoreReturnValue
+  public Periodic start() {
     scheduleNext.run();
+    return this;
   }
 
   private void run(long round) {

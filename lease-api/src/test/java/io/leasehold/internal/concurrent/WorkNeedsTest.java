@@ -29,7 +29,7 @@ final class WorkNeedsTest {
   @Test
   void jobWouldNeedItsGraceOnlyDuringATick() {
     try (LeaseProvider leases = InMemoryLeases.create()) {
-      RunningWork work = RunningWork.of(leases).orElseThrow();
+      var work = new ProviderAtExit(RunningWork.of(leases).orElseThrow(), () -> false);
 
       singleton(leases).every(ofHours(1)).clock(() -> Instant.EPOCH).startAsync(_ -> tick);
       await().atMost(ofMinutes(1)).until(() -> work.wouldNeed().equals(ofMinutes(7)));
@@ -41,11 +41,10 @@ final class WorkNeedsTest {
 
   @Test
   void openHoldCountsOnlyIfTheExitWaitsForIt() {
-    RunningWork work = new RunningWork();
-    work.awaitAtExit(() -> true);
+    var work = new ProviderAtExit(new RunningWork(), () -> true);
     assertThat(work.wouldNeed()).isZero();
 
-    try (Subscription _ = work.closeAtExit(() -> {})) {
+    try (Subscription _ = work.close(() -> {})) {
       assertThat(work.wouldNeed()).isEqualTo(RunningWork.DEFAULT_GRACE);
     }
   }
@@ -61,6 +60,6 @@ final class WorkNeedsTest {
 
     var _ = work.markStopping();
 
-    assertThat(work.stillNeeds()).isZero();
+    assertThat(new ProviderAtExit(work, () -> false).stillNeeds()).isZero();
   }
 }

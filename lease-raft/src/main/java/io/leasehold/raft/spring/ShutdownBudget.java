@@ -1,11 +1,10 @@
 package io.leasehold.raft.spring;
 
-import io.leasehold.internal.concurrent.Futures;
+import io.leasehold.internal.concurrent.StopWait;
 import io.leasehold.internal.singleton.ShutdownGrace;
 import io.leasehold.internal.text.DurationText;
 import io.leasehold.store.logging.QueuedLogger;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -21,20 +20,14 @@ record ShutdownBudget(Duration timeout) {
 
   private static final QueuedLogger LOG = QueuedLogger.of(ShutdownBudget.class);
   private static final Duration BOOT_DEFAULT = Duration.ofSeconds(30);
-  private static final Duration RESERVE_MAX = Duration.ofSeconds(5);
 
   static ShutdownBudget of(Environment environment) {
     return new ShutdownBudget(
         Binder.get(environment).bind(PROPERTY, Duration.class).orElseGet(() -> BOOT_DEFAULT));
   }
 
-  /** Returns the end of the timeout, in which a cancelled run stops and its lease is released. */
-  private Duration reserve() {
-    return Collections.min(List.of(RESERVE_MAX, timeout.dividedBy(2)));
-  }
-
   private Duration graceMax() {
-    return timeout.minus(reserve());
+    return StopWait.within(timeout).grace();
   }
 
   void warnIfTooShort(String bean, Duration grace) {
@@ -46,18 +39,15 @@ record ShutdownBudget(Duration timeout) {
           DurationText.of(grace),
           PROPERTY,
           DurationText.of(timeout),
-          grace.plus(RESERVE_MAX).plusMillis(999).toSeconds());
+          StopWait.timeoutFor(grace).plusMillis(999).toSeconds());
     }
   }
 
   /** Waits for stopping work, and ends the graces in time. Returns whether the work has stopped. */
   boolean awaitStop(CompletableFuture<?> stopped, List<ShutdownGrace> graces) {
-    if (Futures.awaitUninterruptibly(stopped, graceMax())) {
-      return true;
-    }
     String reason =
         "%s ended its shutdownGrace after %s".formatted(PROPERTY, DurationText.of(graceMax()));
-    graces.forEach(grace -> grace.end(reason));
-    return Futures.awaitUninterruptibly(stopped, reserve());
+    return StopWait.within(timeout)
+        .await(stopped, _ -> true, () -> graces.forEach(it -> it.end(reason)));
   }
 }

@@ -2,6 +2,7 @@ package io.leasehold.raft.spring;
 
 import io.leasehold.LeaseProvider;
 import io.leasehold.Subscription;
+import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.internal.concurrent.RunningRecipe.Handle;
 import io.leasehold.internal.concurrent.RunningWork;
 import io.leasehold.internal.singleton.ShutdownGrace;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import org.springframework.beans.factory.DisposableBean;
@@ -96,7 +98,7 @@ final class WorkStopper
   /** The recipes of a shared provider may be another context's, so only its last one stops them. */
   private List<RunningWork> ownProviders() {
     return ContextWork.ofProviders(context.getBeanFactory()).stream()
-        .filter(provider -> !provider.hasContextBesides(this))
+        .filter(provider -> Users.of(provider).stream().allMatch(this::equals))
         .toList();
   }
 
@@ -104,9 +106,21 @@ final class WorkStopper
   public Object postProcessAfterInitialization(Object bean, String name) {
     if (bean instanceof LeaseProvider provider
         && ContextWork.hasSingletonScope(context.getBeanFactory(), name)) {
-      RunningWork.of(provider).ifPresent(work -> atDestruction.add(work.addContext(this)));
+      RunningWork.of(provider)
+          .map(Users::of)
+          .ifPresent(users -> {
+            users.add(this);
+            atDestruction.add(() -> users.remove(this));
+          });
     }
     return bean;
+  }
+
+  /** The contexts that use one provider. */
+  private record Users(Set<WorkStopper> contexts) {
+    static Set<WorkStopper> of(RunningWork work) {
+      return work.shared(Users.class, () -> new Users(ConcurrentHashMap.newKeySet())).contexts;
+    }
   }
 
   private record Stopping(WorkBean work, CompletableFuture<Void> stopped) {
@@ -125,9 +139,7 @@ final class WorkStopper
 
   private void await(List<Stopping> stopping) {
     ShutdownBudget budget = ShutdownBudget.of(context.getEnvironment());
-    var all =
-        CompletableFuture.allOf(
-            stopping.stream().map(Stopping::stopped).toArray(CompletableFuture<?>[]::new));
+    var all = Futures.allOf(stopping.stream().map(Stopping::stopped));
     if (!budget.awaitStop(all, stopping.stream().map(it -> it.work().grace()).toList())) {
       LOG.warn(
           "The tasks of {} have not stopped and released their leases within {}, so the other beans stop now; make the tasks end on cancellation, or raise {}",

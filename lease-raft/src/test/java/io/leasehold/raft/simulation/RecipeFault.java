@@ -24,8 +24,8 @@ enum RecipeFault {
       List.of(contract(103), simulation(PARTITIONS, Rule.TASK_BEFORE_RELEASE, Rule.ONE_TASK)),
       patch(
           "singleton/Candidacy",
-          "current.requestFinish();",
-          "current.requestFinish(); lease.release();")),
+          "current.work.finish();",
+          "current.work.finish(); lease.release();")),
 
   WHOLE_REMAINDER_TO_ONE_WORKER(
       List.of(contract(104), simulation(PARTITIONS, Rule.BALANCE)),
@@ -60,7 +60,7 @@ enum RecipeFault {
   PROVIDER_CLOSES_UNDER_THE_TASKS(
       List.of(contract(109)),
       patch("partition/Worker", "RunningWork.add(provider, this)", "() -> {}"),
-      patch("singleton/Candidacy", "RunningWork.add(provider, this)", "() -> {}")),
+      patch("singleton/Candidacy", "RunningWork.add(parts.provider(), this)", "() -> {}")),
 
   FAILING_WORKER_KEEPS_ITS_CAP(
       List.of(contract(118)), patch("partition/Breaker", "enter(State.OPEN);", "")),
@@ -167,8 +167,8 @@ enum RecipeFault {
       List.of(contract(132)),
       patch(
           "singleton/TaskRun",
-          "lease.checkpoint(fencingToken)",
-          "lease.checkpoint(checkAlive() ? fencingToken : 0)"));
+          "lease.checkpoint(tenure.token)",
+          "lease.checkpoint(checkAlive() ? tenure.token : 0)"));
 
   /** A check that must detect a fault. */
   sealed interface Detector {}

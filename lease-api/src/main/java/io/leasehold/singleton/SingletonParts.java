@@ -1,0 +1,27 @@
+package io.leasehold.singleton;
+
+import io.leasehold.LeaseProvider;
+import io.leasehold.LeaseSettings;
+import io.leasehold.internal.singleton.ShutdownGrace;
+import io.leasehold.internal.singleton.SingletonListener;
+import io.leasehold.internal.time.TimerUse;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What all starts of a singleton share. It has a copy of the builder's values, because the builder
+ * may change before a start.
+ *
+ * @param job null without a schedule
+ */
+record SingletonParts(
+    LeaseProvider provider,
+    LeaseSettings settings,
+    Task task,
+    @Nullable JobPlan job,
+    SingletonListener listener,
+    Supplier<TimerUse> timers,
+    RetryDelay retryDelay,
+    ShutdownGrace grace,
+    TaskCounts counts,
+    JobStatus status) {}

@@ -1,0 +1,112 @@
+package io.leasehold.singleton;
+
+import io.leasehold.internal.job.JobRecord.Outcome;
+import io.leasehold.time.Ticker;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/** Logs and counts the {@link TaskRun} of a tick, and describes its end for the record. */
+final class TickObserver implements TaskRun.Observer {
+
+  /** Leaves half of the 256 bytes that a record keeps to the root cause. */
+  private static final int CHARS_BEFORE_CAUSE = 116;
+
+  final TaskRun run;
+  private final SingletonParts parts;
+  private final TickLog log;
+  private final Runnable wake;
+  private final Ticker ticker;
+  private final long startNanos;
+  private @Nullable Result result;
+
+  record Result(Outcome outcome, String error) {}
+
+  TickObserver(SingletonParts parts, JobStart job, Tenure tenure, Instant tick, Runnable wake) {
+    this.run =
+        new TaskRun(
+            parts.task(), tenure, new TaskRun.Tick(tick, job.plan().timeout()), job.timer(), this);
+    this.parts = parts;
+    this.log = job.plan().log();
+    this.wake = wake;
+    this.ticker = job.timer() instanceof Ticker virtual ? virtual : System::nanoTime;
+    this.startNanos = ticker.nanos();
+  }
+
+  void start(Tenure tenure) {
+    tenure.add(run);
+    parts.counts().started();
+    run.start();
+  }
+
+  @Override
+  public void wake() {
+    wake.run();
+  }
+
+  @Override
+  public void aborted(String reason) {
+    if (run.hasTimedOut()) {
+      parts.counts().failed();
+    }
+    log.cancelled(run.tickTime(), reason);
+  }
+
+  @Override
+  public void stuck() {
+    Duration ttl = parts.settings().ttl();
+    if (run.hasTimedOut()) {
+      log.stuck(run.tickTime(), ttl);
+    } else {
+      parts.listener().stuck(ttl);
+    }
+  }
+
+  /** Returns null while the task runs. */
+  @Nullable Result poll() {
+    Work.End end = result == null ? run.poll() : null;
+    if (end != null) {
+      result = finish(end.failure());
+    }
+    return result;
+  }
+
+  private Result finish(@Nullable Throwable failure) {
+    String aborted = run.abortReason();
+    if (aborted == null && failure != null) {
+      parts.counts().failed();
+    }
+    parts.counts().finished(ticker.nanos() - startNanos);
+    try {
+      if (failure != null) {
+        log.failed(run.tickTime(), failure);
+      }
+    } finally {
+      run.close();
+    }
+    if (aborted != null) {
+      return new Result(run.hasTimedOut() ? Outcome.FAILED : Outcome.CANCELLED, aborted);
+    }
+    return failure == null
+        ? new Result(Outcome.SUCCEEDED, "")
+        : new Result(Outcome.FAILED, describe(failure));
+  }
+
+  /** Returns one line, with the root cause unless the failure's message shows it early. */
+  private static String describe(Throwable failure) {
+    try {
+      String line = firstLineOf(failure);
+      String root = firstLineOf(Interrupts.chainOf(failure).getLast());
+      int quoted = line.indexOf(root);
+      return quoted >= 0 && quoted <= CHARS_BEFORE_CAUSE
+          ? line
+          : line.substring(0, Math.min(line.length(), CHARS_BEFORE_CAUSE)) + "; caused by " + root;
+    } catch (RuntimeException ofApplicationCode) {
+      return failure.getClass().getName();
+    }
+  }
+
+  private static String firstLineOf(Throwable failure) {
+    return String.valueOf(failure.toString()).lines().findFirst().orElse("");
+  }
+}
