@@ -12,6 +12,8 @@ import io.leasehold.internal.concurrent.RunningRecipe;
 import io.leasehold.internal.concurrent.RunningWork;
 import io.leasehold.internal.concurrent.Stop;
 import io.leasehold.internal.concurrent.Stop.Outcome;
+import io.leasehold.internal.job.JobHost;
+import io.leasehold.internal.job.JobPlan;
 import io.leasehold.internal.job.JobRecord;
 import io.leasehold.internal.provider.Lockable;
 import io.leasehold.internal.singleton.SingletonListener;

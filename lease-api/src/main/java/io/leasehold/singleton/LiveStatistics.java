@@ -1,6 +1,8 @@
 package io.leasehold.singleton;
 
+import io.leasehold.internal.job.JobPlan;
 import io.leasehold.internal.job.JobRecord;
+import io.leasehold.internal.job.JobStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,7 +1,11 @@
 package io.leasehold.singleton;
 
 import io.leasehold.Lease;
+import io.leasehold.internal.job.Alarm;
+import io.leasehold.internal.job.JobHost;
+import io.leasehold.internal.job.JobPlan;
 import io.leasehold.internal.job.JobRecord;
+import io.leasehold.internal.job.JobStart;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,6 +2,8 @@ package io.leasehold.singleton;
 
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
+import io.leasehold.internal.job.JobPlan;
+import io.leasehold.internal.job.JobStatus;
 import io.leasehold.internal.singleton.ShutdownGrace;
 import io.leasehold.internal.singleton.SingletonListener;
 import io.leasehold.internal.time.TimerUse;

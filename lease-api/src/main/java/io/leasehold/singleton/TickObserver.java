@@ -1,6 +1,8 @@
 package io.leasehold.singleton;
 
 import io.leasehold.internal.job.JobRecord.Outcome;
+import io.leasehold.internal.job.JobStart;
+import io.leasehold.internal.job.TickLog;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.time.Instant;

@@ -31,7 +31,11 @@ public final class ShutdownSafeLogger implements System.Logger {
 
   /** Returns the logger with the name of a class. */
   public static System.Logger of(Class<?> source) {
-    return new ShutdownSafeLogger(System.getLogger(source.getName()));
+    return of(source.getName());
+  }
+
+  public static System.Logger of(String name) {
+    return new ShutdownSafeLogger(System.getLogger(name));
   }
 
   @Override

@@ -1,4 +1,7 @@
-/** A scheduled job's stored record, its operator's requests, and the rules for both. No I/O. */
+/**
+ * A scheduled job apart from its task: the record, the requests and their pure rules, the
+ * schedules, and the calls to the store.
+ */
 @NullMarked
 package io.leasehold.internal.job;
 

@@ -1,6 +1,5 @@
-package io.leasehold.singleton;
+package io.leasehold.internal.job;
 
-import io.leasehold.internal.job.Timetable;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Runs an action at a time of the wall clock, or earlier. The timer does not follow a step of that
  * clock, so a periodic check must also ask {@link #isDue}. Thread-safe.
  */
-final class Alarm {
+public final class Alarm {
 
   /** Timers count in nanoseconds, which can overflow. */
   private static final Duration DELAY_MAX = Duration.ofDays(1);
@@ -23,13 +22,13 @@ final class Alarm {
   private Timer.@Nullable Cancellable scheduled;
   private boolean cancelled;
 
-  Alarm(Timer timer, Runnable action) {
+  public Alarm(Timer timer, Runnable action) {
     this.timer = timer;
     this.action = action;
   }
 
   /** Replaces the earlier time. */
-  synchronized void set(Instant time, Instant now) {
+  public synchronized void set(Instant time, Instant now) {
     if (cancelled || (scheduled != null && time.equals(at))) {
       return;
     }
@@ -55,12 +54,12 @@ final class Alarm {
     }
   }
 
-  boolean isDue(Instant now) {
+  public boolean isDue(Instant now) {
     return !now.isBefore(at);
   }
 
   /** Permanent. */
-  synchronized void cancel() {
+  public synchronized void cancel() {
     cancelled = true;
     unschedule();
   }

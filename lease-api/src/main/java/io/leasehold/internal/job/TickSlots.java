@@ -1,4 +1,4 @@
-package io.leasehold.singleton;
+package io.leasehold.internal.job;
 
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Limits the ticks that one provider runs at once. The others wait, the most urgent first, with at
  * most one entry per job. Thread-safe.
  */
-final class TickSlots {
+public final class TickSlots {
 
   private final NavigableSet<Slot> waiting =
       new TreeSet<>(
@@ -29,7 +29,7 @@ final class TickSlots {
    *
    * @param granted runs if the slot is granted later; must not block
    */
-  synchronized Slot request(Instant startBy, Runnable granted) {
+  public synchronized Slot request(Instant startBy, Runnable granted) {
     Slot slot = new Slot(startBy, requests++, granted);
     if (free > 0) {
       free--;
@@ -40,7 +40,7 @@ final class TickSlots {
     return slot;
   }
 
-  final class Slot {
+  public final class Slot {
     private final Instant startBy;
     private final long order;
     private final Runnable onGrant;
@@ -55,7 +55,7 @@ final class TickSlots {
     }
 
     /** Returns whether the slot has been granted. It then closes after a time. */
-    boolean use(Timer timer, Duration time) {
+    public boolean use(Timer timer, Duration time) {
       boolean usable = granted;
       if (usable && expiry == null) {
         expiry = timer.schedule(time, this::close);
@@ -64,7 +64,7 @@ final class TickSlots {
     }
 
     /** Leaves the queue, or passes the slot on. Idempotent. */
-    void close() {
+    public void close() {
       Slot next = null;
       synchronized (TickSlots.this) {
         if (closed) {

@@ -1,6 +1,5 @@
-package io.leasehold.singleton;
+package io.leasehold.internal.job;
 
-import io.leasehold.internal.job.JobRecord;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -8,7 +7,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** This node's view of a job. Outlives each stop and start. Thread-safe. */
-final class JobStatus {
+public final class JobStatus {
 
   private volatile @Nullable JobRecord record;
   private volatile @Nullable Instant lastSuccess;
@@ -19,14 +18,14 @@ final class JobStatus {
    * How an attempt under the grant with this token has ended, or that it was never used. If the
    * lease is lost before that is saved, this node's next grant saves it instead of a crash.
    */
-  record Unsaved(long token, JobRecord.Attempt attempt, UnaryOperator<JobRecord> end) {}
+  public record Unsaved(long token, JobRecord.Attempt attempt, UnaryOperator<JobRecord> end) {}
 
-  void setUnsaved(@Nullable Unsaved next) {
+  public void setUnsaved(@Nullable Unsaved next) {
     unsaved = next;
   }
 
   /** Ends the attempt of a record that this grant has saved, or an earlier one of this node. */
-  JobRecord withUnsavedEnd(JobRecord stored, long token) {
+  public JobRecord withUnsavedEnd(JobRecord stored, long token) {
     Unsaved known = unsaved;
     return known != null && known.token() == token && known.attempt().equals(stored.running())
         ? known.end().apply(stored)
@@ -34,33 +33,33 @@ final class JobStatus {
   }
 
   /** Receives the record that the holder has read or saved. */
-  void recorded(JobRecord stored) {
+  public void recorded(JobRecord stored) {
     record = stored;
     lastSuccess = stored.lastSuccess();
     troubled = false;
   }
 
   /** Records a problem that the record does not show, such as a failed save. */
-  void setTroubled() {
+  public void setTroubled() {
     troubled = true;
   }
 
   /** Only the holder reports the record, because another node cannot see it change. */
-  void grantEnded() {
+  public void grantEnded() {
     record = null;
     troubled = false;
   }
 
   /** Returns the record while this node holds the lease. */
-  Optional<JobRecord> record() {
+  public Optional<JobRecord> record() {
     return Optional.ofNullable(record);
   }
 
-  boolean isFailing(InstantSource clock) {
+  public boolean isFailing(InstantSource clock) {
     return troubled || record().filter(it -> it.isFailing(clock.instant())).isPresent();
   }
 
-  Optional<Instant> lastSuccess() {
+  public Optional<Instant> lastSuccess() {
     return Optional.ofNullable(lastSuccess);
   }
 }

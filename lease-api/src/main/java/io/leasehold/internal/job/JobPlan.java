@@ -1,6 +1,5 @@
-package io.leasehold.singleton;
+package io.leasehold.internal.job;
 
-import io.leasehold.internal.job.JobRules;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -12,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param timer the builder's; null for the default
  */
-record JobPlan(
+public record JobPlan(
     Schedule schedule,
     JobRules rules,
     InstantSource clock,

@@ -1,4 +1,4 @@
-package io.leasehold.singleton;
+package io.leasehold.internal.job;
 
 import io.leasehold.internal.concurrent.RunningWork;
 import io.leasehold.internal.time.Periodic;
@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * The state that the jobs of one provider share, so that an idle job has no thread and no periodic
  * task: the limit of ticks, and the periodic check. Thread-safe.
  */
-final class JobHost {
+public final class JobHost {
 
-  final TickSlots slots;
+  public final TickSlots slots;
 
   private final Map<Key, Checks> checks = new HashMap<>();
 
@@ -30,12 +30,12 @@ final class JobHost {
     slots = new TickSlots(ticksMax);
   }
 
-  static JobHost of(RunningWork work) {
+  public static JobHost of(RunningWork work) {
     return work.shared(JobHost.class, () -> new JobHost(work.ticksMax()));
   }
 
   /** Calls a job's check at an interval, until the result is cancelled. */
-  synchronized Timer.Cancellable add(
+  public synchronized Timer.Cancellable add(
       Runnable job, @Nullable Timer timer, Duration interval, Supplier<TimerUse> timers) {
     Key key = new Key(timer, interval);
     Checks group = checks.computeIfAbsent(key, _ -> new Checks(key, timers.get()));

@@ -1,7 +1,6 @@
-package io.leasehold.singleton;
+package io.leasehold.internal.job;
 
 import io.leasehold.LeaseSettings;
-import io.leasehold.internal.job.JobRules;
 import io.leasehold.internal.time.Ticks;
 import io.leasehold.internal.time.TimerDecorator;
 import io.leasehold.time.Timer;
@@ -14,7 +13,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Collects and checks the builder's options for a scheduled job. Not thread-safe. */
-final class JobOptions {
+public final class JobOptions {
 
   /** Prevents overflow, since timers count in nanoseconds. */
   private static final Duration TIMEOUT_MAX = Duration.ofDays(36_500);
@@ -30,12 +29,12 @@ final class JobOptions {
   private @Nullable Duration maxLateness;
   private boolean atLeastOnce;
 
-  JobOptions(LeaseSettings settings) {
+  public JobOptions(LeaseSettings settings) {
     this.settings = settings;
   }
 
   /** Replaces an earlier period, which released programs may rely on. */
-  void every(Duration period, Duration offset) {
+  public void every(Duration period, Duration offset) {
     if (calendar != null) {
       throw twoSchedules();
     }
@@ -48,7 +47,7 @@ final class JobOptions {
     return new Ticks(settings.name(), period, offset);
   }
 
-  void calendar(CalendarRule rule) {
+  public void calendar(CalendarRule rule) {
     if (ticks != null) {
       throw twoSchedules();
     }
@@ -62,25 +61,25 @@ final class JobOptions {
             .formatted(settings.name()));
   }
 
-  void clock(InstantSource source) {
+  public void clock(InstantSource source) {
     clock = source;
   }
 
-  void timeout(Duration limit) {
+  public void timeout(Duration limit) {
     if (limit == null || limit.isNegative() || limit.isZero()) {
       throw new IllegalArgumentException("timeout: must be positive: " + limit);
     }
     timeout = Collections.min(List.of(limit, TIMEOUT_MAX));
   }
 
-  void maxLateness(Duration limit) {
+  public void maxLateness(Duration limit) {
     if (limit == null || limit.compareTo(LATENESS_MIN) < 0) {
       throw new IllegalArgumentException("maxLateness: must be at least 1 s: " + limit);
     }
     maxLateness = Collections.min(List.of(limit, TIMEOUT_MAX));
   }
 
-  void atLeastOnce() {
+  public void atLeastOnce() {
     atLeastOnce = true;
   }
 
@@ -91,7 +90,7 @@ final class JobOptions {
   }
 
   /** Returns null for a singleton without a schedule. */
-  @Nullable JobPlan plan(@Nullable Timer timer, RandomGenerator random) {
+  public @Nullable JobPlan plan(@Nullable Timer timer, RandomGenerator random) {
     if (ticks == null) {
       if (timeout != null) {
         throw needsSchedule("timeout");

@@ -1,6 +1,5 @@
-package io.leasehold.singleton;
+package io.leasehold.internal.job;
 
-import io.leasehold.internal.job.Timetable;
 import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneId;
@@ -11,7 +10,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** The application's function from a time to the next scheduled one, in whole seconds. */
-record CalendarRule(ZoneId zone, UnaryOperator<ZonedDateTime> next) {
+public record CalendarRule(ZoneId zone, UnaryOperator<ZonedDateTime> next) {
 
   private static final int LAST_NANO = 999_999_999;
 
@@ -32,7 +31,7 @@ record CalendarRule(ZoneId zone, UnaryOperator<ZonedDateTime> next) {
   /**
    * {@link ZonedDateTime#of} moves a skipped time forward, and picks the first of a repeated one.
    */
-  static CalendarRule daily(LocalTime time, ZoneId zone) {
+  public static CalendarRule daily(LocalTime time, ZoneId zone) {
     return new CalendarRule(
         zone,
         from ->

@@ -1,4 +1,4 @@
-package io.leasehold.singleton;
+package io.leasehold.internal.job;
 
 import io.leasehold.LeaseNotHeldException;
 import io.leasehold.UpgradePendingException;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * A job's request to the store, which is repeated until it succeeds. From its first failure, which
  * is logged, the job is failing. Confined to the job's loop.
  */
-final class StoreCall<T> {
+public final class StoreCall<T> {
 
   private static final Duration RETRY_DELAY_FIRST = Duration.ofMillis(250);
   private static final int DOUBLINGS_MAX = 4;
@@ -33,7 +33,7 @@ final class StoreCall<T> {
    * @param action completes "cannot" in the log
    * @param wake makes the loop call {@link #poll}
    */
-  StoreCall(
+  public StoreCall(
       JobStart job, String action, Supplier<? extends CompletionStage<T>> request, Runnable wake) {
     this.job = job;
     this.action = action;
@@ -46,7 +46,7 @@ final class StoreCall<T> {
    *
    * @throws UpgradePendingException if the cluster has no checkpoints, which no retry cures
    */
-  @Nullable T poll() {
+  public @Nullable T poll() {
     CompletableFuture<T> current = sent;
     if (current == null && due) {
       current = CompletableFuture.completedFuture(request).thenCompose(Supplier::get);
@@ -91,11 +91,11 @@ final class StoreCall<T> {
     failures = Math.min(failures + 1, DOUBLINGS_MAX);
   }
 
-  boolean awaitsResponse() {
+  public boolean awaitsResponse() {
     return sent != null;
   }
 
-  void cancel() {
+  public void cancel() {
     alarm.cancel();
   }
 }

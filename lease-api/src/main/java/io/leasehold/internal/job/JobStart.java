@@ -1,4 +1,4 @@
-package io.leasehold.singleton;
+package io.leasehold.internal.job;
 
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
@@ -6,14 +6,14 @@ import io.leasehold.time.Timer;
 import java.time.Instant;
 
 /** The surroundings of one start of a job. */
-record JobStart(
+public record JobStart(
     LeaseProvider provider, LeaseSettings settings, JobPlan plan, Timer timer, JobStatus status) {
 
-  Instant now() {
+  public Instant now() {
     return plan.clock().instant();
   }
 
-  double jitter() {
+  public double jitter() {
     return plan.random().nextDouble();
   }
 }

@@ -1,4 +1,4 @@
-package io.leasehold.singleton;
+package io.leasehold.internal.job;
 
 import java.time.Instant;
 import java.util.ArrayList;

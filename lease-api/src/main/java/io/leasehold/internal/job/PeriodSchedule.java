@@ -1,11 +1,10 @@
-package io.leasehold.singleton;
+package io.leasehold.internal.job;
 
 import io.leasehold.internal.time.Ticks;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** The schedule of {@link Singleton.Builder#every(Duration)}. */
+/** The schedule of {@code Singleton.Builder.every}. */
 record PeriodSchedule(Ticks ticks) implements Schedule {
 
   @Override

@@ -1,7 +1,6 @@
-package io.leasehold.singleton;
+package io.leasehold.internal.job;
 
 import io.leasehold.internal.concurrent.ShutdownSafeLogger;
-import io.leasehold.internal.job.JobRecord;
 import io.leasehold.internal.job.JobRules.Report;
 import io.leasehold.internal.singleton.StuckTask;
 import io.leasehold.internal.text.DurationText;
@@ -10,28 +9,29 @@ import java.time.Duration;
 import java.time.Instant;
 
 /** The log of the job with this name. A healthy job logs its start, and nothing for its ticks. */
-record TickLog(String name, boolean atLeastOnce) {
+public record TickLog(String name, boolean atLeastOnce) {
 
-  private static final System.Logger LOGGER = ShutdownSafeLogger.of(Singleton.class);
+  private static final System.Logger LOGGER =
+      ShutdownSafeLogger.of("io.leasehold.singleton.Singleton");
 
-  void scheduled(Instant next) {
+  public void scheduled(Instant next) {
     log(Level.INFO, "is scheduled; its next tick is at " + next);
   }
 
-  void report(Report report) {
+  public void report(Report report) {
     log(report.level(), report.text());
   }
 
-  void failed(Instant tick, Throwable cause) {
+  public void failed(Instant tick, Throwable cause) {
     error("failed in its tick of " + tick, cause);
   }
 
-  void cancelled(Instant tick, String reason) {
+  public void cancelled(Instant tick, String reason) {
     String outcome = atLeastOnce ? "is not done yet" : "is not repeated";
     warn("cancelled its tick of %s, which %s: %s".formatted(tick, outcome, reason));
   }
 
-  void stuck(Instant tick, Duration since) {
+  public void stuck(Instant tick, Duration since) {
     warn(
         "is stuck in its tick of %s, which timed out %s ago; %s"
             .formatted(tick, DurationText.of(since), StuckTask.REMEDY));
@@ -45,11 +45,11 @@ record TickLog(String name, boolean atLeastOnce) {
     warn("cannot read an operator's requests, and ignores them: " + cause.getMessage());
   }
 
-  void deletionFailed(String what, Throwable cause) {
+  public void deletionFailed(String what, Throwable cause) {
     warn("cannot delete its %s: %s".formatted(what, cause));
   }
 
-  void unknownRecord(String text) {
+  public void unknownRecord(String text) {
     log(
         Level.ERROR,
         text.startsWith(JobRecord.TAG)
@@ -57,7 +57,7 @@ record TickLog(String name, boolean atLeastOnce) {
             : "runs no tick, because its lease has a checkpoint that is not a job's record; give the job another name, or use LeaseInspector.deleteCheckpoint while it is stopped");
   }
 
-  void recordInFuture(Instant settled, Instant now) {
+  public void recordInFuture(Instant settled, Instant now) {
     log(
         Level.ERROR,
         "runs no tick until after %s, because its record is ahead of this clock, which shows %s; correct the clocks and wait, so that no tick repeats. If that is too long, use leasehold jobs remove --force, after which the ticks that ran early run again"

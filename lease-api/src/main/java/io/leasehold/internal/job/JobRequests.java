@@ -1,11 +1,10 @@
-package io.leasehold.singleton;
+package io.leasehold.internal.job;
 
 import io.leasehold.LeaseDeniedException;
 import io.leasehold.LeaseEvent;
 import io.leasehold.SavedCheckpoint;
 import io.leasehold.Subscription;
 import io.leasehold.internal.concurrent.Futures;
-import io.leasehold.internal.job.JobRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * lease is held, so a watch of that lease says when to read it again, and nothing polls. Confined
  * to the job's loop.
  */
-final class JobRequests {
+public final class JobRequests {
 
   /** A failed deletion also ends a grant of the watched lease, so it must not repeat at once. */
   private static final Duration DELETION_INTERVAL = Duration.ofMinutes(1);
@@ -36,13 +35,13 @@ final class JobRequests {
   private long deletedToken;
   private Instant deleteAgainAt = Instant.MIN;
 
-  JobRequests(JobStart job, Runnable wake) {
+  public JobRequests(JobStart job, Runnable wake) {
     this.job = job;
     this.wake = wake;
   }
 
   /** Continues any read, and returns whether the first one has ended. */
-  boolean poll() {
+  public boolean poll() {
     if (reading == null && stale) {
       reading = new StoreCall<>(job, "read an operator's request", this::read, wake);
     }
@@ -88,16 +87,16 @@ final class JobRequests {
   }
 
   /** Returns the token of the stored request, or 0. */
-  long token() {
+  public long token() {
     return stored == null ? 0 : stored.fencingToken();
   }
 
-  Optional<JobRequest> pending(long acknowledged) {
+  public Optional<JobRequest> pending(long acknowledged) {
     return Optional.ofNullable(stored).flatMap(it -> JobRequest.pending(it, acknowledged));
   }
 
   /** Deletes a request that is used or restored. After a failure, a later call tries again. */
-  void deleteIfUsed(long acknowledged, Instant now) {
+  public void deleteIfUsed(long acknowledged, Instant now) {
     SavedCheckpoint used = stored;
     if (used != null
         && pending(acknowledged).isEmpty()
@@ -115,11 +114,11 @@ final class JobRequests {
   }
 
   /** Returns whether there is nothing to read, to act on or to delete. */
-  boolean isIdle() {
+  public boolean isIdle() {
     return reading == null && stored == null;
   }
 
-  void close() {
+  public void close() {
     if (reading != null) {
       reading.cancel();
     }

@@ -1,4 +1,4 @@
-package io.leasehold.singleton;
+package io.leasehold.internal.job;
 
 import io.leasehold.Checkpoint;
 import io.leasehold.Lease;
@@ -7,8 +7,6 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.SavedCheckpoint;
 import io.leasehold.internal.concurrent.Futures;
-import io.leasehold.internal.job.JobRecord;
-import io.leasehold.internal.job.JobRequest;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +19,7 @@ import java.util.function.Predicate;
  * Deletes a job's checkpoints. It acquires their leases for that, so it needs no right to revoke.
  * Each stage completes with false if another owner still uses the lease.
  */
-record JobCleanup(LeaseProvider provider, LeaseSettings job) {
+public record JobCleanup(LeaseProvider provider, LeaseSettings job) {
 
   /** Outlasts an operator's save, and the release of an instance that stops at the same time. */
   private static final Duration WAIT = Duration.ofSeconds(2);
@@ -40,7 +38,7 @@ record JobCleanup(LeaseProvider provider, LeaseSettings job) {
    * lease only after a failure. A request that stays is harmless, because a new record acknowledges
    * it.
    */
-  CompletionStage<Boolean> deleteRecordAndRequest() {
+  public CompletionStage<Boolean> deleteRecordAndRequest() {
     return CompletableFuture.completedFuture(job.name())
         .thenCompose(name -> lease(name).checkpoint(0).readAsync())
         .thenCompose(

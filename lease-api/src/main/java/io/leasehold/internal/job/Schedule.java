@@ -1,11 +1,10 @@
-package io.leasehold.singleton;
+package io.leasehold.internal.job;
 
-import io.leasehold.internal.job.Timetable;
 import java.time.Instant;
 import java.util.Optional;
 
 /** The ticks of a job. Thread-safe. */
-interface Schedule extends Timetable {
+public interface Schedule extends Timetable {
 
   /** Returns the next scheduled time, without calling application code. */
   Optional<Instant> nextAfter(Instant now);
