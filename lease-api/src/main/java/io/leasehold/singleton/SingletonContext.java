@@ -67,30 +67,30 @@ public interface SingletonContext {
   boolean isCancelled();
 
   /**
-   * Pauses the calling thread in real time, and returns early once the task {@linkplain
+   * Pauses the calling thread in real time, and returns early when the task {@linkplain
    * #isCancelled() is cancelled}. Unlike {@link Thread#sleep(Duration)}, it does not delay a stop.
-   * Call {@link #checkAlive()} afterwards.
+   * Call {@link #checkAlive()} afterwards. A later pause lasts at most 100 ms, so that a loop which
+   * ignores the cancellation does not spin.
    *
-   * <p>If the cancellation also interrupts the thread, the interrupt stays pending. The default
-   * implementation, which serves fakes and wrappers, polls {@link #isCancelled()}.
+   * <p>The default implementation, which serves fakes and wrappers, polls {@link #isCancelled()}.
    *
    * @param duration zero or negative for no pause
-   * @throws InterruptedException if the thread is interrupted while the task is not cancelled
+   * @throws InterruptedException if the thread is interrupted, as it is by a lost lease, a timeout
+   *     and the end of the grace. So clean up in a {@code finally} block
    */
   default void sleep(Duration duration) throws InterruptedException {
     long start = System.nanoTime();
     long total = Math.max(0, NANOSECONDS.convert(duration));
-    try {
-      for (long left = total;
-          left > 0 && !isCancelled();
-          left = total - (System.nanoTime() - start)) {
-        NANOSECONDS.sleep(Math.min(left, MILLISECONDS.toNanos(10)));
-      }
-    } catch (InterruptedException e) {
-      if (!isCancelled()) {
-        throw e;
-      }
-      Thread.currentThread().interrupt();
+    if (isCancelled()) {
+      NANOSECONDS.sleep(Math.min(total, MILLISECONDS.toNanos(100)));
+    }
+    for (long left = total;
+        left > 0 && !isCancelled();
+        left = total - (System.nanoTime() - start)) {
+      NANOSECONDS.sleep(Math.min(left, MILLISECONDS.toNanos(10)));
+    }
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
     }
   }
 

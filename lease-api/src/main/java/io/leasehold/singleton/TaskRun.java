@@ -68,6 +68,9 @@ final class TaskRun implements SingletonContext, RunningTask, Work {
   private volatile @Nullable Throwable failure;
   private volatile boolean timedOut;
 
+  /** The first sleep that meets the cancellation returns immediately, so that no stop is slower. */
+  private volatile boolean sleepCutShort;
+
   /** Null unless the lease was reported lost while the task ran. */
   private volatile @Nullable String lossReason;
 
@@ -425,13 +428,13 @@ final class TaskRun implements SingletonContext, RunningTask, Work {
 
   @Override
   public void sleep(Duration duration) throws InterruptedException {
-    try {
-      var _ = cancellation.await(NANOSECONDS.convert(duration), NANOSECONDS);
-    } catch (InterruptedException e) {
-      if (!isCancelled()) {
-        throw e;
+    if (sleepCutShort) {
+      SingletonContext.super.sleep(duration);
+    } else if (cancellation.await(NANOSECONDS.convert(duration), NANOSECONDS)) {
+      sleepCutShort = true;
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
       }
-      Thread.currentThread().interrupt();
     }
   }
 }

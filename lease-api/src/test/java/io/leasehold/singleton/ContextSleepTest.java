@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The sleep of our context, and the default one of an application's wrapper. */
@@ -63,14 +64,27 @@ final class ContextSleepTest extends JobTestBase {
     assertThat(woke).succeedsWithin(ofMinutes(1));
   }
 
-  @Test
-  void keepsTheInterruptOfACancellation() throws Exception {
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void throwsTheInterruptOfACancellation(int earlierSleeps) throws Exception {
     var _ = singleton.stop();
+    for (int i = 0; i < earlierSleeps; i++) {
+      context.sleep(ofDays(1));
+    }
     Thread.currentThread().interrupt();
+
+    assertThatThrownBy(() -> context.sleep(ofDays(1))).isInstanceOf(InterruptedException.class);
+  }
+
+  @Test
+  void pausesBrieflyAfterTheCancellation() throws Exception {
+    var _ = singleton.stop();
+    context.sleep(ofDays(1));
+    long start = System.nanoTime();
 
     context.sleep(ofDays(1));
 
-    assertThat(Thread.interrupted()).isTrue();
+    assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(ofMillis(100));
   }
 
   @Test
