@@ -37,7 +37,8 @@ public final class JobInfo {
    * @param outcome its outcome
    * @param time when it ended or a holder noticed the outcome; its start if no holder has yet
    * @param owner the owner that ran it, or else the one that noticed
-   * @param error the first line of the failure, with its root cause; empty for a success
+   * @param error the classes of the failure and its root cause, or why the tick was cancelled or
+   *     missed; empty for a success. Only the owner's log has an exception's message
    */
   public record Result(Instant tick, Outcome outcome, Instant time, String owner, String error) {}
 

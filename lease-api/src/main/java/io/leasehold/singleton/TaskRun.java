@@ -5,7 +5,6 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.leasehold.Checkpoint;
 import io.leasehold.internal.concurrent.FullHeap;
-import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.internal.concurrent.RunningTask;
 import io.leasehold.internal.concurrent.ShutdownSafeLogger;
 import io.leasehold.internal.concurrent.Threads;
@@ -240,12 +239,12 @@ final class TaskRun implements SingletonContext, RunningTask, Work {
   private End end() {
     alarm.cancel();
     Throwable thrown = failure;
-    Throwable cause = thrown == null ? null : Futures.unwrap(thrown);
+    Throwable cause = thrown == null ? null : Failures.unwrap(thrown);
     if (tick != null && cause == null && !isHeld()) {
       abort(tenure.explainLoss()); // The tick may have noticed the loss, and returned early.
     }
     return new End(
-        isCancelled() && cause != null && Interrupts.explain(cause) ? null : cause, false);
+        isCancelled() && cause != null && Failures.isOnlyAnInterrupt(cause) ? null : cause, false);
   }
 
   @Override

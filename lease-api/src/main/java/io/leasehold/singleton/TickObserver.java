@@ -11,9 +11,6 @@ import org.jspecify.annotations.Nullable;
 /** Logs and counts the {@link TaskRun} of a tick, and describes its end for the record. */
 final class TickObserver implements TaskRun.Observer {
 
-  /** Leaves half of the 256 bytes that a record keeps to the root cause. */
-  private static final int CHARS_BEFORE_CAUSE = 116;
-
   final TaskRun run;
   private final SingletonParts parts;
   private final TickLog log;
@@ -91,24 +88,6 @@ final class TickObserver implements TaskRun.Observer {
     }
     return failure == null
         ? new Result(Outcome.SUCCEEDED, "")
-        : new Result(Outcome.FAILED, describe(failure));
-  }
-
-  /** Returns one line, with the root cause unless the failure's message shows it early. */
-  private static String describe(Throwable failure) {
-    try {
-      String line = firstLineOf(failure);
-      String root = firstLineOf(Interrupts.chainOf(failure).getLast());
-      int quoted = line.indexOf(root);
-      return quoted >= 0 && quoted <= CHARS_BEFORE_CAUSE
-          ? line
-          : line.substring(0, Math.min(line.length(), CHARS_BEFORE_CAUSE)) + "; caused by " + root;
-    } catch (RuntimeException ofApplicationCode) {
-      return failure.getClass().getName();
-    }
-  }
-
-  private static String firstLineOf(Throwable failure) {
-    return String.valueOf(failure.toString()).lines().findFirst().orElse("");
+        : new Result(Outcome.FAILED, Failures.describe(failure));
   }
 }

@@ -194,7 +194,7 @@ final class JobRecordUseTest extends DeployedJobBase {
     task = _ -> ticks.getLast() == 0 ? fail() : completedStage(null);
     SingletonStatistics statistics = deploy("a", atLeastOnce, HOURLY).statistics();
     time.advance(ofMinutes(30));
-    assertThat(record().last().error()).isEqualTo("java.io.IOException: no database");
+    assertThat(record().last().error()).isEqualTo("java.io.IOException");
     request(new JobRequest.Skip(Instant.EPOCH));
     assertThat(statistics.failing()).isFalse();
     ticks.clear();
@@ -374,22 +374,23 @@ final class JobRecordUseTest extends DeployedJobBase {
     assertThat(ticks).hasSize(1);
   }
 
-  @Test
-  void recordedErrorHasItsRootCauseEvenAfterALongMessage() {
-    Exception root = new IllegalStateException("connection refused\nat line 2");
-    task = _ -> failedStage(new Exception("x".repeat(300), new RuntimeException("middle", root)));
-    deploy("a", false, HOURLY);
-    assertThat(record().last().error())
-        .startsWith("java.lang.Exception: xxx")
-        .endsWith("; caused by java.lang.IllegalStateException: connection refused");
-  }
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void recordHasOnlyTheClassesOfAFailureAndTheLogHasItsMessage(boolean atLeastOnce) {
+    Exception root = new IllegalStateException("GET /rates?key=s3cret");
+    Exception failure = new Exception(new RuntimeException(root));
+    task = _ -> failedStage(failure);
 
-  @Test
-  void recordedErrorDoesNotRepeatACauseThatItsMessageQuotes() {
-    task = _ -> failedStage(new Exception(new IllegalStateException("no rates")));
-    deploy("a", false, HOURLY);
+    deploy("a", atLeastOnce, it -> it.every(ofHours(1)).maxLateness(ofMinutes(1)));
+
     assertThat(record().last().error())
-        .isEqualTo("java.lang.Exception: java.lang.IllegalStateException: no rates");
+        .isEqualTo("java.lang.Exception; caused by java.lang.IllegalStateException");
+    assertThat(log.allLines())
+        .filteredOn(line -> line.getMessage().contains("its tick of " + Instant.EPOCH))
+        .singleElement()
+        .satisfies(line -> assertThat(line.getThrown()).isSameAs(failure));
+    time.advance(ofMinutes(10));
+    assertThat(stored(name).orElseThrow()).doesNotContain("s3cret");
   }
 
   @Test

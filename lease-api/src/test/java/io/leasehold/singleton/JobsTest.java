@@ -125,8 +125,7 @@ final class JobsTest {
     JobInfo info = job();
     assertThat(info.holder()).isEmpty();
     assertThat(info.last())
-        .contains(
-            new Result(hour(1), Outcome.FAILED, hour(1), "a", "java.io.IOException: no route"));
+        .contains(new Result(hour(1), Outcome.FAILED, hour(1), "a", "java.io.IOException"));
     assertThat(info.failing()).isTrue();
     assertThat(info.failedTick()).contains(hour(1));
     assertThat(info.lastSuccess()).contains(hour(0));

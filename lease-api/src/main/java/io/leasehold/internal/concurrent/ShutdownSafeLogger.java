@@ -105,7 +105,16 @@ public final class ShutdownSafeLogger implements System.Logger {
 
     @Override
     public void write(String note) {
-      logger.write(level, Quoted.visible(text + note), cause);
+      try {
+        logger.write(level, Quoted.visible(text + note), cause);
+      } catch (Throwable failed) {
+        if (cause == null) {
+          throw failed;
+        }
+        // An application's exception may be the reason, so keep the line without it.
+        String type = " (%s, which cannot be printed)".formatted(cause.getClass().getName());
+        logger.write(level, Quoted.visible(text + type + note), null);
+      }
     }
 
     @Override

@@ -24,7 +24,7 @@ public interface Timetable {
     private static final long serialVersionUID = 1;
 
     public FailedException(Throwable cause) {
-      super(cause);
+      super(null, cause); // The default message would call the application's toString().
     }
   }
 

@@ -58,6 +58,15 @@ final class JobTable {
     return plain(job.runningTick().isPresent() ? "RUNNING" : "IDLE");
   }
 
+  /** The record has no exception's message, because every identity can read it. */
+  private static String explain(Result result) {
+    String error = "the tick of " + result.tick() + ": " + Quoted.line(result.error());
+    return result.outcome() == JobInfo.Outcome.FAILED
+        ? "%s; search the log of %s for 'its tick of %s'"
+            .formatted(error, Quoted.text(result.owner()), result.tick())
+        : error;
+  }
+
   private static List<String> notes(JobInfo job) {
     List<String> notes = new ArrayList<>();
     if (!job.known()) {
@@ -69,7 +78,7 @@ final class JobTable {
           "the record is in the future; correct the clocks and wait for the next tick, so that no tick repeats. If that is too long, use `leasehold jobs remove --force`, after which the ticks that ran early run again");
     }
     Optional<Result> error = job.last().filter(it -> !it.error().isEmpty());
-    error.ifPresent(it -> notes.add("the tick of " + it.tick() + ": " + Quoted.line(it.error())));
+    error.map(JobTable::explain).ifPresent(notes::add);
     Optional<Instant> explained = error.map(Result::tick);
     if (job.failedTick().isPresent() && !job.failedTick().equals(explained)) {
       notes.add("the tick of " + job.failedTick().get() + " has not succeeded");
