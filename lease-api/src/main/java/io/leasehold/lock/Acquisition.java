@@ -11,6 +11,7 @@ import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
 import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.internal.provider.Arguments;
+import io.leasehold.internal.provider.Lockable;
 import io.leasehold.internal.provider.WaitMeters;
 import io.leasehold.internal.text.DurationText;
 import io.leasehold.internal.text.Quoted;
@@ -114,7 +115,9 @@ final class Acquisition<T extends HeldLease> {
     }
     CompletableFuture<T> future = start.get().toCompletableFuture();
     try {
-      return future.get();
+      T held = future.get();
+      held.grants().forEach(grant -> Lockable.reportLocked(grant.lease()));
+      return held;
     } catch (InterruptedException interrupted) {
       future.cancel(false);
       // Release a grant that arrived before the cancellation.

@@ -4,6 +4,7 @@ import io.leasehold.Lease;
 import io.leasehold.LeaseLost;
 import io.leasehold.Subscription;
 import io.leasehold.internal.concurrent.Futures;
+import io.leasehold.internal.concurrent.RunningWork;
 import io.leasehold.internal.concurrent.ShutdownSafeLogger;
 import io.leasehold.internal.provider.Arguments;
 import io.leasehold.internal.provider.Lockable;
@@ -55,7 +56,7 @@ public abstract sealed class HeldLease implements AutoCloseable permits LeaseSco
   HeldLease(List<Lease> leases) {
     for (Lease lease : leases) {
       lease.expireOnClose();
-      Lockable.reportLocked(lease);
+      Lockable.reportHeld(lease);
       grants.add(new Grant(lease, lease.fencingToken().orElse(0), lease.onLost(loss::complete)));
     }
     var _ = loss.thenRun(this::reportLoss);
@@ -73,6 +74,18 @@ public abstract sealed class HeldLease implements AutoCloseable permits LeaseSco
   /** Returns whether every lease is still held; see {@link Lease#checkAlive()}. */
   public boolean checkAlive() {
     return firstLost().isEmpty();
+  }
+
+  /**
+   * Returns whether the application is shutting down, so that a loop should end after its current
+   * step. That begins with the hook of {@code closeOnJvmShutdown()}, the stop of a Spring context,
+   * or the provider's close. The lease is still held meanwhile, so a shutdown hook can finish its
+   * work.
+   */
+  public boolean isStopping() {
+    return Lockable.workBehind(grants.getFirst().lease())
+        .filter(RunningWork::isStopping)
+        .isPresent();
   }
 
   /** Returns the time until the earliest local deadline; see {@link Lease#remaining()}. */

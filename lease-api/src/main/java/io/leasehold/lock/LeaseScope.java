@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * try (LeaseScope lease = LeaseScope.acquire(leases, "invoices", ttl, maxWait)) {
- *   while (work.remains() && lease.checkAlive()) {
+ *   while (work.remains() && lease.checkAlive() && !lease.isStopping()) {
  *     work.doNext(lease.fencingToken()); // in one transaction: fence, read, and write
  *   }
  * } // throws LockLostException if the lease was lost before this point

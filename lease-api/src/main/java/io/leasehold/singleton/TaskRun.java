@@ -5,9 +5,9 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.leasehold.Checkpoint;
 import io.leasehold.internal.concurrent.FullHeap;
+import io.leasehold.internal.concurrent.JvmExit;
 import io.leasehold.internal.concurrent.RunningTask;
 import io.leasehold.internal.concurrent.ShutdownSafeLogger;
-import io.leasehold.internal.concurrent.Threads;
 import io.leasehold.internal.singleton.AbortWatch;
 import io.leasehold.internal.text.DurationText;
 import io.leasehold.time.Timer;
@@ -370,8 +370,7 @@ final class TaskRun implements SingletonContext, RunningTask, Work {
 
   @Override
   public boolean isInExit() {
-    Thread thread = stopped ? cancellingThread : taskThread;
-    return thread != null && Threads.isInExit(thread);
+    return JvmExit.isCalledBy(stopped ? cancellingThread : taskThread);
   }
 
   @Override

@@ -17,7 +17,7 @@ public final class LeasedLock implements Lock {
   LeasedLock(Lease lease, long fencingToken) {
     this.lease = lease;
     this.fencingToken = fencingToken;
-    Lockable.reportLocked(lease);
+    Lockable.reportHeld(lease);
   }
 
   /**

@@ -465,7 +465,9 @@ public final class RaftLeases implements LeaseProvider {
     /**
      * Closes the provider from a JVM shutdown hook. The hook first waits up to 20 s for open
      * scopes, locks and permits (docs/locks.md, Shutdown), until none has been open for half a
-     * second. Other hooks can take new ones meanwhile. If none is in use, it closes immediately.
+     * second. Other hooks can take new ones meanwhile. If none is in use, it closes immediately. It
+     * does not wait for those that the caller of {@code System.exit} has taken with a blocking
+     * call. Singletons, jobs and partitions stop and release their leases during the wait.
      */
     public Builder closeOnJvmShutdown() {
       this.shutdownHook = true;

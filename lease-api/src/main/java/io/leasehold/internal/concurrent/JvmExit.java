@@ -70,6 +70,11 @@ public final class JvmExit {
     return begun;
   }
 
+  /** Returns whether a thread is inside {@code System.exit}, so that its work cannot continue. */
+  public static boolean isCalledBy(@Nullable Thread thread) {
+    return begun && thread != null && Threads.isInExit(thread);
+  }
+
   private static synchronized void remove(Object key) {
     Thread installed = hook;
     if (ACTIONS.remove(key) != null && ACTIONS.isEmpty() && installed != null) {

@@ -16,7 +16,6 @@ public final class ProviderAtExit {
 
   private final RunningWork work;
   private final BooleanSupplier hasOpenHold;
-  private volatile boolean closes;
   private volatile boolean awaitsHolds;
 
   /**
@@ -29,7 +28,7 @@ public final class ProviderAtExit {
 
   /** Closes the provider, once no hold is open or the default grace has ended. */
   public Subscription close(Runnable close) {
-    closes = true;
+    work.closesAtExit = true;
     ThreadContext context = ThreadContext.capture();
     return JvmExit.registerBlocking(() -> {
       awaitsHolds = hasOpenHold.getAsBoolean();
@@ -62,7 +61,8 @@ public final class ProviderAtExit {
 
   /** Returns for how long the running work could need its leases if the JVM began to exit now. */
   public Duration wouldNeed() {
-    Duration ofHolds = closes && hasOpenHold.getAsBoolean() ? DEFAULT_GRACE : Duration.ZERO;
+    Duration ofHolds =
+        work.closesAtExit && hasOpenHold.getAsBoolean() ? DEFAULT_GRACE : Duration.ZERO;
     return Collections.max(List.of(ofHolds, work.graceOfTasks()));
   }
 }

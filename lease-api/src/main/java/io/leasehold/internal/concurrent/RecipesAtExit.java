@@ -15,9 +15,11 @@ final class RecipesAtExit {
 
   private final List<RunningRecipe> recipes;
   private final Queue<RunningRecipe> unstopped;
+  private final Stop stop;
   private int unstoppedAtLastPoll;
 
-  RecipesAtExit(List<RunningRecipe> recipes) {
+  RecipesAtExit(List<RunningRecipe> recipes, Stop stop) {
+    this.stop = stop;
     this.recipes = recipes.stream().filter(RunningRecipe::isInRealTime).toList();
     this.unstopped = new ConcurrentLinkedQueue<>(this.recipes);
     this.unstoppedAtLastPoll = unstopped.size();
@@ -60,7 +62,7 @@ final class RecipesAtExit {
 
   private void stopAll() {
     for (RunningRecipe next = unstopped.poll(); next != null; next = unstopped.poll()) {
-      var _ = next.stop(Stop.EXIT);
+      var _ = next.stop(stop);
     }
   }
 }

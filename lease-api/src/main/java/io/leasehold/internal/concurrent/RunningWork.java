@@ -52,6 +52,9 @@ public final class RunningWork {
   private final Map<Class<?>, Object> shared = new ConcurrentHashMap<>();
   private final int ticksMax;
 
+  /** Whether the JVM's exit closes the provider, so that no stopped recipe keeps its lease. */
+  volatile boolean closesAtExit;
+
   public RunningWork() {
     this(DEFAULT_TICKS_MAX);
   }
@@ -231,7 +234,7 @@ public final class RunningWork {
 
   private void finishRecipes() {
     var _ = markStopping();
-    new RecipesAtExit(recipes()).finish();
+    new RecipesAtExit(recipes(), closesAtExit ? Stop.EXIT_WITH_CLOSE : Stop.EXIT).finish();
   }
 
   /**

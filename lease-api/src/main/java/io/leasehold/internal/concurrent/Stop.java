@@ -43,6 +43,7 @@ public record Stop(String cause, Deadline deadline, Outcome lease, Duration cool
   static final Stop PROVIDER_CLOSE =
       new Stop(CLOSE.cause, Deadline.AFTER_REAL_GRACE, Outcome.RELEASED);
   static final Stop EXIT = new Stop("the JVM is exiting", Deadline.AFTER_GRACE, Outcome.KEPT);
+  static final Stop EXIT_WITH_CLOSE = new Stop(EXIT.cause, Deadline.AFTER_GRACE, Outcome.RELEASED);
   static final Stop TASK_CLOSES_PROVIDER =
       new Stop("it closed its provider", Deadline.NOW, Outcome.EXPIRES);
   static final Stop TASK_EXITS =

@@ -45,15 +45,19 @@ public abstract class Lockable {
   /**
    * Records that a scope, lock or permit has the current grant, if the provider's exit waits for
    * those. The record ends with the grant.
+   *
+   * @param holder the thread whose blocking call has taken it, or null to leave that as it is
    */
-  protected void locked() {}
+  protected void locked(@Nullable Thread holder) {}
 
   /** Tells a handle's provider that a scope, lock or permit has just taken over its grant. */
+  public static void reportHeld(Lease lease) {
+    Optional.ofNullable(behind(lease)).ifPresent(state -> state.locked(null));
+  }
+
+  /** Like {@link #reportHeld}, on the thread that will do the work. */
   public static void reportLocked(Lease lease) {
-    Lockable state = behind(lease);
-    if (state != null) {
-      state.locked();
-    }
+    Optional.ofNullable(behind(lease)).ifPresent(state -> state.locked(Thread.currentThread()));
   }
 
   /** Makes a provider's new handle count towards the limit of its work, and lead to that work. */

@@ -48,6 +48,9 @@ final class Grant {
   /** Whether a scope, lock or permit has this grant. */
   volatile boolean locked;
 
+  /** The thread that has locked it, if that was a blocking call. */
+  volatile @Nullable Thread holder;
+
   /**
    * @param grantedIndex a log index at or after the grant
    * @param validityNanos the time from a renewal to the deadline: the TTL minus the margin

@@ -5,6 +5,7 @@ import io.leasehold.LeaseLost;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.Subscription;
+import io.leasehold.internal.concurrent.JvmExit;
 import io.leasehold.internal.provider.Lockable;
 import io.leasehold.internal.text.DurationText;
 import io.leasehold.raft.internal.runtime.Completion;
@@ -51,20 +52,27 @@ final class LeaseState extends Lockable implements AcquireOperation.Owner {
 
   /** Safe on any thread. */
   @Override
-  protected void locked() {
+  protected void locked(@Nullable Thread holder) {
     Grant current = grant;
     if (current != null) {
+      if (holder != null) {
+        current.holder = holder;
+      }
       current.locked = true;
       client.locks().noteUse();
     }
   }
 
   /**
-   * Returns whether a scope, lock or permit has a grant that is still valid. Safe on any thread.
+   * Returns whether a scope, lock or permit has a grant that is still valid, and can be unlocked.
+   * Safe on any thread.
    */
   boolean isLocked() {
     Grant current = grant;
-    return current != null && current.locked && current.isAliveAt(client.nowNanos());
+    return current != null
+        && current.locked
+        && current.isAliveAt(client.nowNanos())
+        && !JvmExit.isCalledBy(current.holder);
   }
 
   @Override

@@ -17,7 +17,7 @@ public final class Invoices {
   public static void main(String[] args) throws InterruptedException, TimeoutException {
     try (RaftLeases leases = RaftLeases.startSingleNode(Path.of("leases"));
         LeaseScope held = LeaseScope.acquire(leases, "invoices", TTL, MAX_WAIT)) {
-      for (int invoice = 1; invoice <= 3 && held.checkAlive(); invoice++) {
+      for (int invoice = 1; invoice <= 3 && held.checkAlive() && !held.isStopping(); invoice++) {
         System.out.println("Sent invoice " + invoice + " with token " + held.fencingToken());
       }
     }
