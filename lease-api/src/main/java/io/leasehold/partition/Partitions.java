@@ -276,6 +276,7 @@ public final class Partitions implements AutoCloseable {
     private int priority;
     private Duration retryInterval = Duration.ofSeconds(5);
     private boolean interruptOnCancel = true;
+    private boolean stopOnJvmShutdown = true;
     private @Nullable Duration grace;
     private @Nullable ThreadFactory threads;
     private @Nullable Timer timer;
@@ -360,6 +361,15 @@ public final class Partitions implements AutoCloseable {
      */
     public Builder shutdownGrace(Duration grace) {
       this.grace = ShutdownGrace.checked(grace, settings.ttl());
+      return this;
+    }
+
+    /**
+     * Sets whether the JVM's exit stops this worker, {@linkplain
+     * Singleton.Builder#stopOnJvmShutdown as for a singleton}. The default is true.
+     */
+    public Builder stopOnJvmShutdown(boolean stop) {
+      this.stopOnJvmShutdown = stop;
       return this;
     }
 
@@ -458,6 +468,7 @@ public final class Partitions implements AutoCloseable {
               .maxPerWorker(cap)
               .priority(priority)
               .retryInterval(retryInterval)
+              .stopOnJvmShutdown(stopOnJvmShutdown)
               .random(random);
       copy.timer = timer;
       copy.grace = grace;
@@ -478,13 +489,15 @@ public final class Partitions implements AutoCloseable {
                   Singleton.builder(provider, lease)
                       .listener(listener)
                       .retryInterval(retry)
+                      .stopOnJvmShutdown(stopOnJvmShutdown)
                       .timer(used)
                       .random(jitter.split()),
               (number, singleton) ->
                   withTask.apply(
                       number, grace == null ? singleton : singleton.shutdownGrace(grace)),
               retry,
-              used);
+              used,
+              stopOnJvmShutdown);
       var _ = worker.closed().thenRun(use.close());
       return worker;
     }

@@ -60,6 +60,7 @@ final class Worker implements PartitionStatistics, RunningRecipe {
   private final LeaseNames names;
   private final String id;
   private final Timer timer;
+  private final boolean stopsAtExit;
   private final WorkerClock clock;
   private final Periodic ticks;
   private final GroupView view;
@@ -97,7 +98,9 @@ final class Worker implements PartitionStatistics, RunningRecipe {
       Singletons singletons,
       BiFunction<Integer, Singleton.Builder, Singleton> withTask,
       Duration retryInterval,
-      Timer timer) {
+      Timer timer,
+      boolean stopsAtExit) {
+    this.stopsAtExit = stopsAtExit;
     this.settings = settings;
     this.registration = registration;
     this.names = new LeaseNames(settings.name());
@@ -222,6 +225,11 @@ final class Worker implements PartitionStatistics, RunningRecipe {
   @Override
   public boolean isInRealTime() {
     return TimerDecorator.virtualTimeBehind(timer).isEmpty();
+  }
+
+  @Override
+  public boolean stopsAtExit() {
+    return stopsAtExit;
   }
 
   @Override

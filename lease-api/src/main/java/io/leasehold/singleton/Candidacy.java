@@ -216,6 +216,11 @@ final class Candidacy implements RunningRecipe {
   }
 
   @Override
+  public boolean stopsAtExit() {
+    return parts.stopsAtExit();
+  }
+
+  @Override
   public Duration neededGrace() {
     Held current = held;
     boolean aborted =

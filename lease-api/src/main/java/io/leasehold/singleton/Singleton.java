@@ -59,7 +59,7 @@ import org.jspecify.annotations.Nullable;
  *       grace} to finish its step before it is interrupted. If it outlasts the provider's close
  *       timeout, the lease is left to expire.
  *   <li>The JVM's exit also cancels the task and waits for it. Without a schedule, the lease then
- *       stays held until a close or the end of the process.
+ *       stays held until a close or the end of the process. See {@link Builder#stopOnJvmShutdown}.
  * </ul>
  *
  * <p>With {@link Builder#every(Duration)}, {@link Builder#daily} or {@link Builder#calendar}, the
@@ -110,6 +110,7 @@ public final class Singleton implements AutoCloseable {
             TimerUse.of(options.timer),
             new RetryDelay(options.retryInterval, options.random),
             new ShutdownGrace(options.grace, options.timer, () -> latestStart.get().stream()),
+            options.stopOnJvmShutdown,
             new TaskCounts(),
             new JobStatus());
     boolean isPartOfAnotherRecipe = options.listener != null;
@@ -348,6 +349,7 @@ public final class Singleton implements AutoCloseable {
     private final JobOptions job;
     private Duration retryInterval = DEFAULT_RETRY_INTERVAL;
     private boolean interruptOnCancel = true;
+    private boolean stopOnJvmShutdown = true;
     private @Nullable Duration grace;
     private @Nullable ThreadFactory threads;
     private @Nullable SingletonListener listener;
@@ -529,15 +531,27 @@ public final class Singleton implements AutoCloseable {
      *
      * <p>A grace needs a quorum to renew the lease. Embedded members that stop together keep it.
      *
-     * <p>From the singleton's start on, the provider's {@linkplain LeaseProvider#beforeClose limit
-     * for stopping work} is at least the TTL plus the grace, or 24 h if that is less. On {@link
-     * VirtualTime}, which a blocked test cannot advance, {@code close()} omits the default grace.
+     * <p>From the singleton's start on, a built-in provider's {@linkplain LeaseProvider#beforeClose
+     * limit for stopping work} is at least the TTL plus the grace, or 24 h if that is less. On
+     * {@link VirtualTime}, which a blocked test cannot advance, {@code close()} omits the default
+     * grace.
      *
      * @throws IllegalArgumentException if the grace is null or negative, or over 24 h together with
      *     the TTL
      */
     public Builder shutdownGrace(Duration grace) {
       this.grace = ShutdownGrace.checked(grace, settings.ttl());
+      return this;
+    }
+
+    /**
+     * Sets whether the JVM's exit stops this singleton. The default is true. Pass false if your own
+     * shutdown hook needs the task, for example to serve its last requests. That hook must then
+     * close the singleton or its provider, or the exit cuts the task off in the middle of a step.
+     * The hook of {@code closeOnJvmShutdown()} closes the provider, so do not use both.
+     */
+    public Builder stopOnJvmShutdown(boolean stop) {
+      this.stopOnJvmShutdown = stop;
       return this;
     }
 

@@ -25,5 +25,6 @@ record SingletonParts(
     Supplier<TimerUse> timers,
     RetryDelay retryDelay,
     ShutdownGrace grace,
+    boolean stopsAtExit,
     TaskCounts counts,
     JobStatus status) {}

@@ -13,8 +13,10 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.memory.InMemoryLeases;
+import io.leasehold.partition.Partitions;
 import io.leasehold.singleton.Singleton;
 import io.leasehold.singleton.SingletonContext;
+import io.leasehold.singleton.SingletonTask;
 import io.leasehold.store.ChildJvm;
 import io.leasehold.time.VirtualTime;
 import java.lang.management.ManagementFactory;
@@ -24,6 +26,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
@@ -87,6 +91,45 @@ final class ExitIT {
   void providerStaysOpenForOtherHooks() throws Exception {
     assertThat(new ChildJvm(directory).run(Exiting.class, "provider stays open"))
         .contains("acquired: true");
+  }
+
+  @Test
+  void tasksThatAreLeftToTheApplicationServeItsHook() throws Exception {
+    assertThat(new ChildJvm(directory).run(DrainsInAHook.class))
+        .contains("stopOnJvmShutdown(false)", "alive while draining: 3", "ended by the close: 3");
+  }
+
+  /** The end of an ordinary singleton shows that our hook has run. */
+  static final class DrainsInAHook {
+    public static void main(String[] args) {
+      LeaseProvider leases = InMemoryLeases.create();
+      List<SingletonContext> running = new CopyOnWriteArrayList<>();
+      AtomicInteger ended = new AtomicInteger();
+      SingletonTask task =
+          context -> {
+            running.add(context);
+            context.sleep(ofHours(1));
+            ended.incrementAndGet();
+          };
+      singleton(leases).stopOnJvmShutdown(false).start(task);
+      Partitions.builder(leases, LeaseSettings.of("orders", "a", ofSeconds(30)), 2)
+          .stopOnJvmShutdown(false)
+          .start(task::run);
+      Singleton ordinary =
+          Singleton.builder(leases, LeaseSettings.of("ordinary", "a", ofSeconds(30)))
+              .start(context -> context.sleep(ofHours(1)));
+      ConditionFactory soon = await().pollInSameThread().atMost(ofMinutes(1));
+      soon.until(() -> running.size() == 3 && ordinary.fencingToken().isPresent());
+      Runnable drain =
+          () -> {
+            soon.until(() -> ordinary.state() == Singleton.State.RELEASING);
+            long alive = running.stream().filter(SingletonContext::checkAlive).count();
+            System.out.println("alive while draining: " + alive);
+            leases.close();
+            System.out.println("ended by the close: " + ended);
+          };
+      Runtime.getRuntime().addShutdownHook(new Thread(drain));
+    }
   }
 
   @Test

@@ -11,22 +11,33 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  */
 final class RecipesAtExit {
 
+  private static final System.Logger LOGGER = ShutdownSafeLogger.of(RunningWork.class);
   private static final Duration SEARCH_INTERVAL = Duration.ofMillis(500);
 
+  private final List<RunningRecipe> all;
+
+  /** Those that the application has left to this hook. */
   private final List<RunningRecipe> recipes;
+
   private final Queue<RunningRecipe> unstopped;
   private final Stop stop;
   private int unstoppedAtLastPoll;
 
   RecipesAtExit(List<RunningRecipe> recipes, Stop stop) {
     this.stop = stop;
-    this.recipes = recipes.stream().filter(RunningRecipe::isInRealTime).toList();
+    this.all = recipes.stream().filter(RunningRecipe::isInRealTime).toList();
+    this.recipes = all.stream().filter(RunningRecipe::stopsAtExit).toList();
     this.unstopped = new ConcurrentLinkedQueue<>(this.recipes);
     this.unstoppedAtLastPoll = unstopped.size();
   }
 
   void finish() {
     searchForExits(Duration.ZERO);
+    if (recipes.stream().anyMatch(RunningRecipe::runsTask)) {
+      LOGGER.log(
+          System.Logger.Level.INFO,
+          "The JVM is exiting, so the running tasks stop now; if a shutdown hook needs one, build it with stopOnJvmShutdown(false), and close the provider in that hook");
+    }
     var ready = recipes.stream().map(it -> it.runsTask() ? it.readyForExit() : it.workEnded());
     var _ = StopWait.EXIT.await(Futures.allOf(ready), this::poll, () -> {});
   }
@@ -39,7 +50,7 @@ final class RecipesAtExit {
     Threads.after(delay, JvmExit.NAME)
         .execute(() -> {
           searchForExits(SEARCH_INTERVAL);
-          recipes.stream()
+          all.stream()
               .filter(it -> it.task().filter(RunningTask::isInExit).isPresent())
               .forEach(it -> it.stop(Stop.TASK_EXITS));
         });

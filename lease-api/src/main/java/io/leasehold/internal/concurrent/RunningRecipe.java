@@ -44,6 +44,9 @@ public interface RunningRecipe {
   /** Returns false on virtual time, which nothing advances during the JVM's exit. */
   boolean isInRealTime();
 
+  /** Returns false if the application stops this recipe in a hook of its own. */
+  boolean stopsAtExit();
+
   /** Returns whether a task or a tick is running. */
   boolean runsTask();
 

@@ -108,7 +108,7 @@ public final class RunningWork {
     boolean closing;
     synchronized (lock) {
       closing = stopped != null;
-      if (!closing && entries.add(entry) && entry.delaysExit && recipesInRealTime++ == 0) {
+      if (!closing && entries.add(entry) && entry.inRealTime && recipesInRealTime++ == 0) {
         exit = JvmExit.registerBlocking(this::finishRecipes);
       }
     }
@@ -117,7 +117,7 @@ public final class RunningWork {
     if (closing) {
       entry.stop();
     } else if ((handle.isPresent() && !rejections.isEmpty())
-        || (entry.delaysExit && JvmExit.hasBegun())) {
+        || (recipe != null && entry.inRealTime && recipe.stopsAtExit() && JvmExit.hasBegun())) {
       handle.ifPresent(it ->
           LOGGER.log(
               System.Logger.Level.WARNING,
@@ -142,7 +142,7 @@ public final class RunningWork {
 
   private void remove(Entry entry) {
     synchronized (lock) {
-      if (entries.remove(entry) && entry.delaysExit && --recipesInRealTime == 0) {
+      if (entries.remove(entry) && entry.inRealTime && --recipesInRealTime == 0) {
         exit.close();
       }
     }
@@ -310,19 +310,19 @@ public final class RunningWork {
   private static final class Entry {
     private final Supplier<? extends CompletionStage<?>> action;
     private final @Nullable RunningRecipe recipe;
-    private final boolean delaysExit;
+    private final boolean inRealTime;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile boolean stopping;
 
     Entry(Supplier<? extends CompletionStage<?>> action, @Nullable RunningRecipe recipe) {
       this.action = action;
       this.recipe = recipe;
-      this.delaysExit = recipe != null && recipe.isInRealTime();
+      this.inRealTime = recipe != null && recipe.isInRealTime();
     }
 
     Duration neededGrace() {
       if (recipe != null) {
-        return delaysExit ? recipe.neededGrace() : Duration.ZERO;
+        return inRealTime ? recipe.neededGrace() : Duration.ZERO;
       }
       return stopping && !ended.isDone() ? DEFAULT_GRACE : Duration.ZERO;
     }
