@@ -35,7 +35,8 @@ public interface SingletonContext {
 
   /**
    * Returns this run's access to the checkpoint of its lease, from which the next run continues.
-   * Saves succeed while the lease {@linkplain #isHeld() is held}.
+   * Saves succeed while the lease {@linkplain #isHeld() is held}. A read fails with an {@link
+   * IllegalStateException} if a job of this name has left its record there.
    *
    * @throws IllegalStateException if the task is periodic, because a job keeps its record there
    * @throws UnsupportedOperationException if the store has no checkpoints, which is the default

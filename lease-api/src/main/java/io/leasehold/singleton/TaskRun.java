@@ -389,7 +389,7 @@ final class TaskRun implements SingletonContext, RunningTask, Work {
       throw new IllegalStateException(
           "A tick has no checkpoint, because its job keeps its record there; acquire another lease for your position");
     }
-    return tenure.lease.checkpoint(tenure.token);
+    return new TaskCheckpoint(tenure.lease.checkpoint(tenure.token));
   }
 
   @Override

@@ -216,6 +216,29 @@ final class JobRecordUseTest extends DeployedJobBase {
   }
 
   @Test
+  void taskThatReplacesAJobFailsUntilTheRecordIsRemoved() {
+    deploy("a", false, HOURLY).close();
+    List<Optional<SavedCheckpoint>> positions = new ArrayList<>();
+    Singleton replacement =
+        builder("a")
+            .startAsync(context -> {
+              positions.add(context.checkpoint().read());
+              return after(ofSeconds(1));
+            });
+    time.advance(ofSeconds(30));
+    assertThat(positions).isEmpty();
+    assertThat(replacement.statistics().failing()).isTrue();
+    assertThat(log.allLines())
+        .anySatisfy(line -> assertThat(line.getThrown()).hasMessageContaining("jobs remove"));
+
+    assertThat(replacement.stop()).isCompleted();
+    assertThat(Jobs.of(cluster.node("operator"), this::now).remove(name)).isCompleted();
+    replacement.start();
+
+    assertThat(positions).containsExactly(Optional.empty());
+  }
+
+  @Test
   void lastInstanceThatRetiresDeletesTheRecord() {
     Singleton first = deploy("a", false, HOURLY);
     Singleton second = deploy("b", false, HOURLY);
