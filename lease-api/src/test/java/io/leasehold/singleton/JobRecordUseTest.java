@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -373,6 +374,53 @@ final class JobRecordUseTest extends DeployedJobBase {
     deploy("a", false, it -> it.every(ofSeconds(10)));
     time.advance(ofSeconds(59));
     assertThat(ticks).hasSize(6);
+  }
+
+  @Test
+  void frequentJobSkipsNoTickWhileManyHourlyOnesCatchUp() {
+    List<Singleton> hourly =
+        IntStream.range(0, 600)
+            .mapToObj(i ->
+                Singleton.builder(cluster.node("a"), LeaseSettings.of("tenant/" + i, "a", ttl))
+                    .timer(time)
+                    .every(ofHours(1))
+                    .atLeastOnce()
+                    .startAsync(_ -> after(ofSeconds(9))))
+            .toList();
+    time.advance(ofMinutes(1));
+    hourly.forEach(Singleton::stop);
+    time.advance(ofHours(24));
+    hourly.forEach(Singleton::start);
+    time.runDue();
+
+    deploy("a", false, it -> it.every(ofSeconds(10)));
+    time.advance(ofSeconds(599));
+
+    assertThat(ticks).hasSize(60);
+    assertThat(hourly).allMatch(it -> it.statistics().finishedRuns() == 25);
+  }
+
+  @Test
+  void limitOfTicksHoldsBehindADecoratorThatWrapsTheStopAction() {
+    LeaseProvider decorated =
+        proxy(
+            LeaseProvider.class,
+            (_, method, values) ->
+                method.getName().equals("beforeClose")
+                    ? cluster
+                        .node("a")
+                        .beforeClose(() -> (CompletionStage<?>) ((Supplier<?>) values[0]).get())
+                    : method.invoke(provider("a"), values));
+    for (int i = 0; i < 400; i++) {
+      Singleton.builder(decorated, LeaseSettings.of(name + i, "a", ttl))
+          .timer(time)
+          .every(ofHours(1))
+          .startAsync(job);
+    }
+
+    time.advance(ofSeconds(59));
+
+    assertThat(job.started()).isEqualTo(256);
   }
 
   @Test

@@ -215,7 +215,11 @@ public record JobRules(
    */
   public Instant startBy(Instant tick, Instant now) {
     try {
-      Instant latest = min(timetable.after(tick), now.plus(OVERTAKEN_MAX));
+      Instant next = timetable.after(tick);
+      // A job that is behind gets one gap for each tick. A time in the past would starve the
+      // others.
+      Instant needed = next.isAfter(now) ? next : now.plus(Duration.between(tick, next));
+      Instant latest = min(needed, now.plus(OVERTAKEN_MAX));
       return maxLateness != null && isTooLate(tick, latest) ? tick.plus(maxLateness) : latest;
     } catch (Timetable.FailedException logged) {
       return tick;
