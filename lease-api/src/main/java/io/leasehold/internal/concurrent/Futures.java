@@ -15,8 +15,8 @@ public final class Futures {
 
   /** Removes every enclosing {@link CompletionException} that has a cause. */
   public static Throwable unwrap(Throwable failure) {
-    Throwable cause = failure.getCause();
-    return failure instanceof CompletionException && cause != null ? unwrap(cause) : failure;
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : null;
+    return cause != null ? unwrap(cause) : failure;
   }
 
   /** Returns a future that completes once all stages have. */
