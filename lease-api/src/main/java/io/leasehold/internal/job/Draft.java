@@ -46,13 +46,14 @@ final class Draft {
 
   private final List<Report> reports = new ArrayList<>();
 
+  /** Begins the record of a new job, which owes the ticks after this time. */
+  Draft(JobRules rules, Instant now) {
+    this(rules, now, now, Timetable.UNKNOWN);
+    settle(this.now);
+  }
+
   Draft(JobRules rules, JobRecord record, Instant now) {
-    this.rules = rules;
-    this.timetable = rules.timetable();
-    this.atLeastOnce = rules.atLeastOnce();
-    this.now = now.truncatedTo(ChronoUnit.MILLIS);
-    settled = record.settled();
-    next = record.next();
+    this(rules, now, record.settled(), record.next());
     latest = record.latest();
     open = record.open();
     rerun = record.rerun();
@@ -67,6 +68,15 @@ final class Draft {
     skipped = record.skipped();
     abandoned = record.abandoned();
     acknowledged = record.acknowledged();
+  }
+
+  private Draft(JobRules rules, Instant now, Instant settled, Instant next) {
+    this.rules = rules;
+    this.timetable = rules.timetable();
+    this.atLeastOnce = rules.atLeastOnce();
+    this.now = now.truncatedTo(ChronoUnit.MILLIS);
+    this.settled = settled;
+    this.next = next;
   }
 
   boolean isDue(Instant tick) {

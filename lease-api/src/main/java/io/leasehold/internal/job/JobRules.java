@@ -10,7 +10,6 @@ import io.leasehold.internal.job.JobRequest.Condition;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -64,25 +63,9 @@ public record JobRules(
 
   /** Returns the record of a new job, which owes the ticks after a time. */
   public JobRecord create(Instant after, long acknowledged) {
-    Instant settled = after.truncatedTo(ChronoUnit.MILLIS);
-    Instant next = timetable.after(settled);
-    return new JobRecord(
-        settled,
-        next,
-        null,
-        null,
-        null,
-        null,
-        null,
-        null,
-        null,
-        null,
-        null,
-        null,
-        0,
-        0,
-        0,
-        acknowledged);
+    Draft draft = new Draft(this, after);
+    draft.acknowledged = acknowledged;
+    return draft.toRecord();
   }
 
   /**
