@@ -480,9 +480,9 @@ public final class Singleton implements AutoCloseable {
      *       idempotency key. Attempts never overlap while they hold the lease. As with any task,
      *       one that has lost the lease and not yet stopped needs a fence.
      *   <li>All ticks run, in order, so later ones wait for an unfinished one. A tick is abandoned
-     *       once 1,000 later ones are due, or one is and the tick is seven days old, or at its
-     *       {@link #maxLateness}. That never cancels an attempt. The holder logs an error, and the
-     *       job is {@linkplain SingletonStatistics#failing failing}.
+     *       once it is seven days old and a later one is due, or at its {@link #maxLateness}. That
+     *       never cancels an attempt. The holder logs an error, and the job is {@linkplain
+     *       SingletonStatistics#failing failing}.
      *   <li>A tick that is done is recorded in the store, and then never runs again. A crash
      *       between the task's return and that record repeats the tick, and so does a restore of an
      *       older record.

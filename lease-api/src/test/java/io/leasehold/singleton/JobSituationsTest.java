@@ -80,7 +80,7 @@ final class JobSituationsTest extends DeployedJobBase {
   }
 
   @ParameterizedTest
-  @CsvSource({"false, PT1M, 1", "true, PT1M, 1000", "true, P1D, 7", "true, P30D, 1"})
+  @CsvSource({"false, PT1M, 1", "true, PT5M, 2016", "true, P1D, 7", "true, P30D, 1"})
   void yearWithoutAHolderLeavesABoundedBacklog(boolean atLeastOnce, Duration period, int runs) {
     deploy("a", atLeastOnce, it -> it.every(period)).close();
     origin = origin.plus(ofDays(390));
@@ -96,6 +96,33 @@ final class JobSituationsTest extends DeployedJobBase {
     assertThat(statistics.failing()).isEqualTo(atLeastOnce);
     time.advance(ofMinutes(1));
     assertThat(statistics.failing()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void everyMinuteOfAWeekendsOutageRuns(boolean instancesAreDown) {
+    Instant monday = origin.plus(ofHours(65));
+    List<Instant> done = new ArrayList<>();
+    task =
+        context -> {
+          if (now().isBefore(monday)) {
+            return fail();
+          }
+          done.add(context.tickTime());
+          return completedStage(null);
+        };
+    Singleton job = deploy("a", true, it -> it.every(ofMinutes(1)));
+    if (instancesAreDown) {
+      job.stop();
+    }
+    time.advance(ofHours(65));
+    job.start();
+    time.advance(ofMinutes(1));
+
+    assertThat(done.size()).isEqualTo(3_902);
+    assertThat(done).isSorted().doesNotHaveDuplicates();
+    assertThat(logged("abandoned")).isEmpty();
+    assertThat(job.statistics().failing()).isFalse();
   }
 
   @ParameterizedTest

@@ -15,10 +15,7 @@ import java.util.List;
 /** The rules that give up ticks, and report them. */
 final class MissedTicks {
 
-  /** With {@code atLeastOnce}, a tick is abandoned once this many later ones are due. */
-  private static final int BACKLOG_MAX = 1_000;
-
-  /** It is also abandoned at this age, if a later one is due. */
+  /** With {@code atLeastOnce}, a tick is abandoned at this age, if a later one is due. */
   private static final Duration AGE_MAX = Duration.ofDays(7);
 
   static final String UNKNOWN_TO_RELEASE_15 =
@@ -49,9 +46,7 @@ final class MissedTicks {
       return true;
     }
     return draft.isDue(draft.next)
-        && (!draft.atLeastOnce
-            || draft.isDue(open.tick().plus(AGE_MAX))
-            || 1 + draft.timetable.count(draft.next, draft.now, BACKLOG_MAX) >= BACKLOG_MAX);
+        && (!draft.atLeastOnce || draft.isDue(open.tick().plus(AGE_MAX)));
   }
 
   private static void shedBacklog(Draft draft) {
@@ -59,8 +54,7 @@ final class MissedTicks {
     if (!draft.isDue(first) || ScheduleChanges.hasChanged(draft)) {
       return;
     }
-    Instant kept =
-        draft.timetable.earliestOfLast(draft.atLeastOnce ? BACKLOG_MAX : 1, first, draft.now);
+    Instant kept = draft.atLeastOnce ? first : draft.timetable.earliestOfLast(1, first, draft.now);
     if (draft.isDue(kept.plus(AGE_MAX))) {
       Instant young = draft.timetable.after(draft.now.minus(AGE_MAX));
       kept = min(young, draft.timetable.earliestOfLast(1, kept, draft.now));
@@ -81,7 +75,7 @@ final class MissedTicks {
       cause =
           "it could not start within " + DurationText.of(requireNonNull(draft.rules.maxLateness()));
     } else if (draft.atLeastOnce) {
-      cause = "the job is more than 1,000 ticks or 7 days behind";
+      cause = "the job is 7 days behind";
     } else if (draft.isDue(draft.next)) {
       cause = "a later tick is due";
     } else {

@@ -191,10 +191,7 @@ final class HistoryCheck {
 
   private boolean isBeyondBacklog(Instant tick, Schedule schedule) {
     boolean isOld = !tick.plus(Duration.ofDays(7)).isAfter(latestClock);
-    int laterTicks = world.atLeastOnce && !isOld ? 1_000 : 1;
-    return Stream.iterate(schedule.after(tick), schedule::after)
-        .limit(laterTicks)
-        .noneMatch(latestClock::isBefore);
+    return (isOld || !world.atLeastOnce) && !schedule.after(tick).isAfter(latestClock);
   }
 
   /**

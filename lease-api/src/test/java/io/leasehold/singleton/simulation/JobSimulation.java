@@ -42,6 +42,10 @@ final class JobSimulation {
   static final Duration LATENCY = ofMillis(100);
 
   private static final int FAULTY_PERIODS = 30;
+
+  /** Keeps a seed quick, where every tick of an outage runs. */
+  private static final int OUTAGE_PERIODS_MAX = 1_100;
+
   private static final Logger LOG = Logger.getLogger(Singleton.class.getName());
   private static final Pattern MISSED =
       Pattern.compile(
@@ -264,7 +268,11 @@ final class JobSimulation {
 
   private void stopEverything(Duration length) {
     boolean days = random.nextInt(3) == 0;
-    downUntil = now().plus(days ? ofDays(1).plus(upTo(ofDays(9))) : length);
+    Duration outage = days ? ofDays(1).plus(upTo(ofDays(9))) : length;
+    if (atLeastOnce && maxLateness.isEmpty()) {
+      outage = Collections.min(List.of(outage, period.multipliedBy(OUTAGE_PERIODS_MAX)));
+    }
+    downUntil = now().plus(outage);
     if (days) {
       occurred.add(Fault.OUTAGE);
     }
