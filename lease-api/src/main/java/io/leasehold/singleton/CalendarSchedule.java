@@ -1,6 +1,7 @@
 package io.leasehold.singleton;
 
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +34,16 @@ final class CalendarSchedule implements Schedule {
   @Override
   public Instant after(Instant time) {
     return nextAfter(time).orElseGet(() -> hasEndedBy(time) ? NEVER : call(time));
+  }
+
+  @Override
+  public synchronized Instant peekAfter(Instant time) {
+    return nextAfter(time).or(() -> attempt(time)).orElse(NEVER);
+  }
+
+  @Override
+  public ZoneId zone() {
+    return rule.zone();
   }
 
   /** A rule that throws for an operator's time, but not for the present, must not stall the job. */

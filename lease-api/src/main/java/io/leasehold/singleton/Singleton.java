@@ -399,9 +399,10 @@ public final class Singleton implements AutoCloseable {
      *       {@link #maxLateness}. Earlier ones are reported as skipped.
      *   <li>After an exception or a {@link #timeout}, the holder releases the lease and queues
      *       again, so that another node gets the next tick.
-     *   <li>After a change of the schedule, a tick of the old one that is due still runs. Otherwise
-     *       the latest past tick runs only if it is nearer to the old schedule's next tick than to
-     *       its last. Earlier ones are only logged, also with {@link #atLeastOnce}.
+     *   <li>After a change of the schedule, a tick of the old one that is due still runs, and
+     *       replaces the new ticks of its date, week, month, quarter or year. Otherwise only the
+     *       latest past tick can run, as it does if that period would else have no run. Omitted
+     *       ticks are only logged, also with {@link #atLeastOnce}.
      *   <li>A holder's ticks share a fencing token. The lease's value is {@code job}, unless the
      *       settings have one.
      *   <li>A provider runs at most 256 ticks at once, or its setting {@code ticks-max}. The others

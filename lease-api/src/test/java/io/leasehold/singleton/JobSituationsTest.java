@@ -277,7 +277,7 @@ final class JobSituationsTest extends DeployedJobBase {
   @CsvSource({
     "9, '', 9 ticks from 1970-01-02T00:00:00Z to 1970-01-10T00:00:00Z",
     "19, 19, 18 ticks from 1970-01-02T00:00:00Z to 1970-01-19T00:00:00Z",
-    "32, 31, '32 ticks from 1970-01-02T00:00:00Z to 1970-02-02T00:00:00Z, except that one'"
+    "31, 31, '31 ticks from 1970-01-02T00:00:00Z to 1970-02-01T00:00:00Z, except that one'"
   })
   void shorterPeriodRunsAtMostOnePastTickAndNamesThoseItOmits(int day, String run, String omitted) {
     ttl = ofHours(6);

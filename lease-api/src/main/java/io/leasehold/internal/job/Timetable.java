@@ -1,6 +1,8 @@
 package io.leasehold.internal.job;
 
 import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 
 /**
  * The times of a job's ticks, in whole milliseconds. A calendar only looks ahead, so the searches
@@ -30,6 +32,19 @@ public interface Timetable {
 
   /** Returns the first tick after a time, or {@link #NEVER}. */
   Instant after(Instant time);
+
+  /**
+   * Like {@link #after}, for a tick that the job does not need yet. If a calendar cannot compute
+   * it, this returns {@link #NEVER}, and nothing has failed.
+   */
+  default Instant peekAfter(Instant time) {
+    return after(time);
+  }
+
+  /** Returns the zone in which the ticks have their dates. */
+  default ZoneId zone() {
+    return ZoneOffset.UTC;
+  }
 
   default boolean hasTick(Instant time) {
     return after(time.minusMillis(1)).equals(time);

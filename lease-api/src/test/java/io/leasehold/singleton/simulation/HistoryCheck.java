@@ -1,5 +1,7 @@
 package io.leasehold.singleton.simulation;
 
+import static java.time.temporal.ChronoUnit.DAYS;
+
 import io.leasehold.singleton.JobInfo.Outcome;
 import java.time.Duration;
 import java.time.Instant;
@@ -281,8 +283,22 @@ final class HistoryCheck {
     Duration length = Duration.between(before.last, time);
     Duration longest = Collections.max(schedules.stream().map(Schedule::longestGap).toList());
     Duration shortest = Collections.min(schedules.stream().map(Schedule::shortestGap).toList());
+    boolean isNextDate =
+        schedules.stream()
+            .anyMatch(it -> it.hasDates() && it.afterDateOf(before.last).equals(time));
+    // A past tick that is too late is only logged, unless it has the stored tick's date.
+    boolean mayBeTooLate = world.maxLateness.filter(it -> it.compareTo(longest) < 0).isPresent();
     require(
-        length.multipliedBy(2).compareTo(longest.multipliedBy(3)) <= 0, "lost in a change", gap);
+        isNextDate
+            || length.multipliedBy(2).compareTo(longest.multipliedBy(mayBeTooLate ? 4 : 3)) <= 0,
+        "lost in a change",
+        gap);
+    require(
+        !schedules.stream().allMatch(HistoryCheck::isDailyInUtcAwayFromMidnight)
+            || isFirst
+            || !time.isAfter(before.last.truncatedTo(DAYS).plus(2, DAYS)),
+        "date lost in a change",
+        gap);
     boolean wasPast =
         schedulesBetween(before.last, time).stream().noneMatch(it -> it.hasTick(time));
     // After an earlier change, the last period may have been shorter than any schedule's.
@@ -293,10 +309,17 @@ final class HistoryCheck {
     require(
         isFirst
             || !wasPast
+            || isNextDate
             || length.multipliedBy(2).compareTo(shortest) >= 0
             || hasWrongClock(before.last, tick.firstSeen),
         "doubled in a change",
         gap);
+  }
+
+  private static boolean isDailyInUtcAwayFromMidnight(Schedule schedule) {
+    return schedule instanceof Schedule.Every(var period, var offset, _)
+        && period.equals(Duration.ofDays(1))
+        && offset.compareTo(Duration.ofHours(3)) > 0;
   }
 
   /** Returns the schedules of the processes in this time, and of the last ones before it. */

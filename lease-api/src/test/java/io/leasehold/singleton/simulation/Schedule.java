@@ -30,6 +30,24 @@ sealed interface Schedule {
     return after(time.minusMillis(1)).equals(time);
   }
 
+  default ZoneId zone() {
+    return UTC;
+  }
+
+  /** Returns whether a task would key its work by the date. */
+  default boolean hasDates() {
+    return shortestGap().compareTo(ofHours(23)) >= 0;
+  }
+
+  default LocalDate dateOf(Instant time) {
+    return LocalDate.ofInstant(time, zone());
+  }
+
+  /** Returns the first tick of any date after that of a time. */
+  default Instant afterDateOf(Instant time) {
+    return after(dateOf(time).plusDays(1).atStartOfDay(zone()).toInstant().minusMillis(1));
+  }
+
   record Every(Duration period, Duration offset, boolean asCalendar) implements Schedule {
 
     @Override
