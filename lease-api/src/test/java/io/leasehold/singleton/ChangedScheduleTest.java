@@ -138,7 +138,7 @@ final class ChangedScheduleTest extends DeployedJobBase {
   }
 
   @Test
-  void dueTickThatIsTooLateReplacesNoTick() {
+  void dueTickThatIsTooLateReplacesNoTickThatCanStillRun() {
     runOnce("0 3 * * *", "03-01T03:00");
     advanceTo("03-02T20:30");
     Singleton moved = deploy("new", false, cron("0 20 * * *", ofHours(2)));

@@ -60,13 +60,16 @@ final class MissedTicks {
       kept = min(young, draft.timetable.earliestOfLast(1, kept, draft.now));
     }
     if (draft.rules.isTooLate(kept, draft.now)) {
-      kept =
-          draft.timetable.after(
-              draft.now.minus(requireNonNull(draft.rules.maxLateness())).minusMillis(1));
+      kept = draft.timetable.after(tooLateUntil(draft));
     }
     if (kept.isAfter(first)) {
       missUntil(draft, min(draft.now, kept.minusMillis(1)), whyMissed(draft, first));
     }
+  }
+
+  /** Returns the latest time that is beyond the job's {@code maxLateness}, which it must have. */
+  static Instant tooLateUntil(Draft draft) {
+    return draft.now.minus(requireNonNull(draft.rules.maxLateness())).minusMillis(1);
   }
 
   private static String whyMissed(Draft draft, Instant tick) {

@@ -71,9 +71,12 @@ final class ScheduleChanges {
   static void openNext(Draft draft) {
     Instant tick = draft.next;
     if (hasChanged(draft)) {
-      // A tick that can no longer start does no other tick's work.
-      boolean starts = !draft.rules.isTooLate(tick, draft.now);
-      draft.settle(starts ? replacedUntil(draft, tick, draft.latest) : tick);
+      Instant replaced = replacedUntil(draft, tick, draft.latest);
+      if (draft.rules.isTooLate(tick, draft.now)) {
+        // It will not run, so it replaces no tick that still can.
+        replaced = min(replaced, MissedTicks.tooLateUntil(draft));
+      }
+      draft.settle(replaced);
     } else {
       try {
         draft.settle(tick);
