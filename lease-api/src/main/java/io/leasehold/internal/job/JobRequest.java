@@ -12,8 +12,8 @@ import java.util.stream.Stream;
  *
  * <p>The operator acquires the lease {@link #leaseOf NAME/request}, saves one request as its
  * checkpoint, and releases it. The token of that grant identifies the request. The job's holder
- * acts on it between two attempts, and {@linkplain JobRecord#acknowledged acknowledges} it in the
- * same save. It then acquires that lease briefly, to delete the request.
+ * acts on it without disturbing an attempt, and {@linkplain JobRecord#acknowledged acknowledges} it
+ * in the same save. It then acquires that lease briefly, to delete the request.
  */
 public sealed interface JobRequest {
 

@@ -11,6 +11,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,10 +30,11 @@ import org.jspecify.annotations.Nullable;
  *       that acknowledges any request, which was meant for an earlier job. If it has the unsaved
  *       {@link #end} of the record's attempt, from an earlier grant, it applies that. It then saves
  *       the result of {@link #adopt}, if that differs or the record is marked as restored.
- *   <li>It passes a pending request to {@link #obey}, while no attempt is running.
+ *   <li>It passes a pending request to {@link #obey}, also during an attempt.
  *   <li>It calls {@link #review}, and saves any change. If {@link #dueTick} then has a tick, it
- *       saves the result of {@link #start}, and runs the task only once that save is confirmed.
- *       Otherwise it waits until {@link #nextReview}. Reviews continue during an attempt.
+ *       passes the result of {@link #start} to {@link #obey}, if a request is still pending, and
+ *       saves it. It runs the task only once that save is confirmed. Otherwise it waits until
+ *       {@link #nextReview}. Reviews continue during an attempt.
  *   <li>It saves the attempt's {@link #end}, or {@linkplain #takeBack takes back} a start that it
  *       has not used. After a failure it releases the lease, so that another instance can try.
  * </ol>
@@ -56,7 +58,14 @@ public record JobRules(
   private static final Duration OVERTAKEN_MAX = Duration.ofMinutes(10);
 
   /** A record to save, and what to log afterwards. */
-  public record Change(JobRecord record, List<Report> reports) {}
+  public record Change(JobRecord record, List<Report> reports) {
+
+    /** Adds a change of this one's record, for the same save. */
+    public Change then(Change later) {
+      return new Change(
+          later.record, Stream.concat(reports.stream(), later.reports.stream()).toList());
+    }
+  }
 
   /** A log line, without its subject. */
   public record Report(Level level, String text) {}
@@ -107,10 +116,13 @@ public record JobRules(
   }
 
   /**
-   * Acts on a pending request, and acknowledges it. A run waits, unacknowledged, for an earlier
-   * requested run. No attempt may be running.
+   * Acts on a pending request and acknowledges it, or leaves the record unchanged while the request
+   * must wait.
    */
   public Change obey(JobRecord record, JobRequest request, long token, Instant now) {
+    if (mustWait(record, request, now)) {
+      return new Change(record, List.of());
+    }
     Draft draft = new Draft(this, record, now);
     draft.refused = null;
     switch (request) {
@@ -119,15 +131,32 @@ public record JobRules(
         return remove(token, force && record.isInFuture(now) ? now : max(now, record.settled()));
       }
       case JobRequest.Skip(Instant tick) -> OperatorRequests.dismiss(draft, tick);
-      case JobRequest.Run(Instant tick, Condition condition) -> {
-        if (draft.rerun != null) {
-          return new Change(record, List.of());
-        }
-        OperatorRequests.runIf(draft, tick, condition);
-      }
+      case JobRequest.Run(Instant tick, Condition condition) ->
+          OperatorRequests.runIf(draft, tick, condition);
     }
     draft.acknowledged = token;
     return draft.toChange();
+  }
+
+  /**
+   * An accepted run is always the next attempt. So it is accepted during a scheduled attempt, or
+   * while no tick can start, and requested runs take turns with due ticks. All other requests wait
+   * only for the running attempt, on whose outcome they depend.
+   */
+  private boolean mustWait(JobRecord record, JobRequest request, Instant now) {
+    if (!(request instanceof JobRequest.Run(Instant tick, Condition condition))) {
+      return record.running() != null;
+    }
+    if (record.rerun() != null) {
+      return true;
+    }
+    // The request for a tick that is still owed only hurries a scheduled attempt.
+    boolean isOwed = condition == Condition.UNLESS_SUCCEEDED || tick.isAfter(record.settled());
+    if (record.running() != null) {
+      return isOwed;
+    }
+    boolean isOpen = record.open() != null && record.open().tick().equals(tick);
+    return !isOwed && !isOpen && dueTick(review(record, now).record(), now) != null;
   }
 
   /** Like {@link #obey} for a {@link JobRequest.Remove}, which needs no known record. */

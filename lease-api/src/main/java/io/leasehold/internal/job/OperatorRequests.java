@@ -43,7 +43,9 @@ final class OperatorRequests {
 
   /** A tick that the schedule still owes gets no second run. It only need not wait for a retry. */
   private static void runAgain(Draft draft, Instant tick) {
-    if (draft.isOpen(tick) && MissedTicks.isGivenUp(draft)) {
+    if (draft.isOpen(tick) && draft.running != null) {
+      draft.rerun = new Open(tick, 0);
+    } else if (draft.isOpen(tick) && MissedTicks.isGivenUp(draft)) {
       // With atLeastOnce it also stays open, so that it is abandoned if the requested run fails.
       draft.rerun = new Open(tick, 0);
       draft.open = draft.atLeastOnce ? draft.open : null;
