@@ -241,7 +241,7 @@ final class JobLoop {
   private void decide(JobRecord stored, Instant now) {
     requests.deleteIfUsed(stored.acknowledged(), now);
     Optional<JobRequest> request = requests.pending(stored.acknowledged());
-    if (running == null && request.isPresent()) {
+    if (request.isPresent()) {
       Change obeyed = rules.obey(stored, request.get(), requests.token(), now);
       if (!obeyed.record().equals(stored)) {
         save(obeyed);
@@ -258,9 +258,12 @@ final class JobLoop {
       freeSlot();
     }
     if (due != null && takeSlot(due, now)) {
-      JobRecord started = rules.start(reviewed.record(), now);
-      setUnsaved(started, it -> rules.takeBack(it, now));
-      save(new Change(started, reviewed.reports()));
+      Change started = new Change(rules.start(reviewed.record(), now), reviewed.reports());
+      if (request.isPresent()) {
+        started = started.then(rules.obey(started.record(), request.get(), requests.token(), now));
+      }
+      setUnsaved(started.record(), it -> rules.takeBack(it, now));
+      save(started);
     } else if (!reviewed.record().equals(stored)) {
       save(reviewed);
     } else if (due == null) {
