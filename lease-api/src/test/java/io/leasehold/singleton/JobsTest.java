@@ -41,10 +41,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongPredicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An operator's view of an hourly job, and requests to it. */
@@ -250,6 +253,125 @@ final class JobsTest {
     time.advance(ofSeconds(1));
 
     assertThat(started).containsExactly(1L);
+  }
+
+  /**
+   * Starts an hourly job whose runs take ten minutes, and then throw if the tick is one of these.
+   */
+  private void startSlowJob(boolean atLeastOnce, LongPredicate fails) {
+    Singleton.Builder builder =
+        Singleton.builder(cluster.node("a"), LeaseSettings.of("bill", "a", ofMinutes(5)))
+            .timer(time)
+            .every(ofHours(1));
+    var _ =
+        (atLeastOnce ? builder.atLeastOnce() : builder)
+            .startAsync(run -> {
+              long tick = run.tickTime().getEpochSecond() / 3_600;
+              started.add(tick);
+              CompletableFuture<Void> end = new CompletableFuture<>();
+              var _ =
+                  time.schedule(
+                      ofMinutes(10),
+                      fails.test(tick)
+                          ? () -> end.completeExceptionally(new IOException("planned"))
+                          : () -> end.complete(null));
+              return end;
+            });
+    time.runDue();
+  }
+
+  /** Requests each run as soon as the job has no other request. */
+  private void repeat(LongStream hours) {
+    hours.forEach(tick -> {
+      await(jobs.run("bill", hour(tick)));
+      for (int minutes = 0; job().request().isPresent(); minutes++) {
+        assertThat(minutes).as("the wait of a requested run").isLessThanOrEqualTo(21);
+        time.advance(ofMinutes(1));
+      }
+    });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false"})
+  void dueTickRunsBetweenTwoRequestedRuns(boolean atLeastOnce, boolean requestedRunsFail) {
+    time.advance(ofHours(24));
+    startSlowJob(atLeastOnce, tick -> requestedRunsFail && tick < 24);
+    time.advance(ofMinutes(15));
+
+    repeat(LongStream.range(0, 24));
+
+    assertThat(started)
+        .containsExactly(
+            24L, 0L, 1L, 2L, 3L, 4L, 25L, 5L, 6L, 7L, 8L, 9L, 26L, 10L, 11L, 12L, 13L, 14L, 27L,
+            15L, 16L, 17L, 18L, 19L, 28L, 20L, 21L, 22L, 23L);
+  }
+
+  @Test
+  void dueTickRunsBetweenTwoRequestedRunsOfTheLatestTick() {
+    startSlowJob(false, _ -> false);
+    time.advance(ofMinutes(55));
+
+    repeat(LongStream.of(0, 0));
+
+    assertThat(started).containsExactly(0L, 0L, 1L, 0L);
+  }
+
+  @Test
+  void requestedRunsTakeTurnsWithABacklog() {
+    time.advance(ofHours(10));
+    await(start("old", Singleton.Builder::atLeastOnce).shutdown());
+    time.advance(ofHours(10));
+    startSlowJob(true, _ -> false);
+
+    repeat(LongStream.range(0, 3));
+
+    assertThat(started).containsExactly(10L, 11L, 0L, 12L, 1L, 13L, 2L);
+  }
+
+  @Test
+  void requestedRunWaitsForOneTickOfABacklogThatEndsImmediately() {
+    await(start("a", Singleton.Builder::atLeastOnce).shutdown());
+    await(jobs.run("bill"));
+    time.advance(ofHours(3));
+
+    start("b", Singleton.Builder::atLeastOnce);
+
+    assertThat(started).containsExactly(0L, 1L, 0L, 2L, 3L);
+  }
+
+  @Test
+  void requestedRunsTakeTurnsWithRetries() {
+    time.advance(ofHours(10));
+    startSlowJob(true, tick -> tick == 10);
+
+    repeat(LongStream.range(0, 3));
+
+    assertThat(started).containsExactly(10L, 0L, 10L, 1L, 10L, 2L);
+  }
+
+  @Test
+  void requestedRunDoesNotWaitForTheDelayOfARetry() {
+    results.put(1L, failedFuture(new IOException("planned")));
+    start("a", Singleton.Builder::atLeastOnce);
+    time.advance(ofMinutes(150));
+    started.clear();
+
+    await(jobs.run("bill", hour(0)));
+    await(jobs.run("bill", hour(0)));
+
+    assertThat(started).containsExactly(0L, 0L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void runThatIsRequestedDuringItsTicksFirstAttemptFollowsItOnce(boolean atLeastOnce) {
+    startSlowJob(atLeastOnce, _ -> started.size() == 1);
+
+    await(jobs.run("bill"));
+    time.advance(ofMinutes(59));
+
+    assertThat(started).containsExactly(0L, 0L);
+    assertThat(job().failing()).isFalse();
   }
 
   @Test

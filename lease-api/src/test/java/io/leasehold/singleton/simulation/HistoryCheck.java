@@ -210,10 +210,10 @@ final class HistoryCheck {
                 .filter(it -> it.tick().equals(time))
                 .limit(1)
                 .anyMatch(it -> it.outcome() != Outcome.SUCCEEDED);
-    require(
+    List<Event> waited =
         history.subList(place, history.size()).stream()
-            .anyMatch(event ->
-                switch (event) {
+            .takeWhile(event ->
+                !switch (event) {
                   case Event.Started start -> start.tick().equals(time);
                   case Event.Shown shown ->
                       shown.last().tick().equals(time)
@@ -223,9 +223,25 @@ final class HistoryCheck {
                   case Event.SkipRequested skip -> skip.tick().equals(time);
                   case Event.Removed _ -> true; // It drops a pending request.
                   default -> false;
-                }),
-        "lost request",
-        request);
+                })
+            .toList();
+    require(place + waited.size() < history.size(), "lost request", request);
+    checkTurns(request, waited);
+  }
+
+  /** Once a healthy holder knows of a request, no two scheduled attempts start in a row. */
+  private void checkTurns(Event.RunRequested request, List<Event> waited) {
+    boolean afterScheduled = false;
+    for (Event event : waited) {
+      if (event instanceof Event.Started start) {
+        boolean isScheduled =
+            start.at().isAfter(request.at().plusSeconds(1))
+                && !isDisturbed(start.owner(), start.at())
+                && all(Event.RunRequested.class).noneMatch(it -> it.tick().equals(start.tick()));
+        require(!afterScheduled || !isScheduled, "overtaken request", request);
+        afterScheduled = isScheduled;
+      }
+    }
   }
 
   private void checkCompleteness() {
@@ -310,6 +326,7 @@ final class HistoryCheck {
         isFirst
             || !wasPast
             || isNextDate
+            || (world.maxLateness.isPresent() && before.starts == 0)
             || length.multipliedBy(2).compareTo(shortest) >= 0
             || hasWrongClock(before.last, tick.firstSeen),
         "doubled in a change",

@@ -180,7 +180,12 @@ final class JobSimulation {
     broken.failingUntil = Instant.MIN;
     if (!advanceUntil(
         100,
-        () -> operator.look().filter(job -> !job.failing() && job.behind().isZero()).isPresent())) {
+        () ->
+            operator
+                .look()
+                .filter(
+                    job -> !job.failing() && job.behind().isZero() && job.runningTick().isEmpty())
+                .isPresent())) {
       violations.add("still failing: " + operator.look());
     }
     for (int i = 0; i < 3; i++) {
