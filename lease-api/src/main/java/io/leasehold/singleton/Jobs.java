@@ -40,11 +40,10 @@ import java.util.function.Function;
  * Lists and administers scheduled jobs, as {@code leasehold jobs} does. It works on the jobs'
  * records, so no instance needs to run. Thread-safe.
  *
- * <p>A change is a <em>request</em>, which the store keeps until the job's holder acts on it
- * between two attempts. A completed stage means that the request is stored, and {@link
- * JobInfo#request} shows whether it is still pending. A request cancels no running tick, and a
- * restore drops it. A remote client needs the right to revoke, and a member writes each change to
- * its audit log.
+ * <p>A change is a <em>request</em>, which the store keeps until the job's holder acts on it. A
+ * completed stage means that the request is stored, and {@link JobInfo#request} shows whether it is
+ * still pending. A request cancels no running tick, and a restore drops it. A remote client needs
+ * the right to revoke, and a member writes each change to its audit log.
  *
  * <p>Stages fail without effect with:
  *
@@ -154,8 +153,9 @@ public final class Jobs {
 
   /**
    * Requests one more run of the latest tick that has started or was missed. The run overlaps no
-   * other, does not move the schedule, and is not retried if it fails. If the tick awaits a retry,
-   * that starts immediately instead, and a retry that succeeds first fulfils the request.
+   * other, does not move the schedule, and is not retried if it fails. It takes turns with due
+   * ticks, so it waits for at most one scheduled attempt. If the tick awaits a retry, that starts
+   * immediately instead, and a retry that succeeds first fulfils the request.
    *
    * @return completes with the tick
    */

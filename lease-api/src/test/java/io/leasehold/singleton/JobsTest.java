@@ -375,6 +375,19 @@ final class JobsTest {
   }
 
   @Test
+  void runThatIsRequestedAgainWhileItWaitsRunsOnce() {
+    time.advance(ofHours(1));
+    startSlowJob(false, _ -> false);
+
+    await(jobs.run("bill", hour(0)));
+    await(jobs.run("bill", hour(0)));
+    time.advance(ofMinutes(59));
+
+    assertThat(started).containsExactly(1L, 0L);
+    assertThat(job().request()).isEmpty();
+  }
+
+  @Test
   void timeForWhichTheCalendarThrowsIsRefused() {
     time.advance(ofHours(100));
     Singleton job =

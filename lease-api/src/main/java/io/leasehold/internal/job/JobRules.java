@@ -148,7 +148,7 @@ public record JobRules(
       return record.running() != null;
     }
     if (record.rerun() != null) {
-      return true;
+      return !record.rerun().equals(new JobRecord.Open(tick, 0));
     }
     // The request for a tick that is still owed only hurries a scheduled attempt.
     boolean isOwed = condition == Condition.UNLESS_SUCCEEDED || tick.isAfter(record.settled());

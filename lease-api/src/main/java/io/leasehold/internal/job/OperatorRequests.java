@@ -14,8 +14,13 @@ final class OperatorRequests {
 
   private OperatorRequests() {}
 
+  /** An earlier requested run must be of the same tick, and must not have started. */
   static void runIf(Draft draft, Instant tick, Condition condition) {
-    if (condition == Condition.IF_SCHEDULED && !draft.timetable.hasTick(tick)) {
+    if (draft.rerun != null) {
+      draft.report(
+          Level.INFO,
+          "ignores a second request to run the tick of " + tick + ", whose run has yet to start");
+    } else if (condition == Condition.IF_SCHEDULED && !draft.timetable.hasTick(tick)) {
       draft.refused = tick;
       draft.report(
           Level.WARNING,
