@@ -391,9 +391,10 @@ public final class Singleton implements AutoCloseable {
      *       {@link #maxLateness}. Earlier ones are reported as skipped.
      *   <li>After an exception or a {@link #timeout}, the holder releases the lease and queues
      *       again, so that another node gets the next tick.
-     *   <li>After a change of the schedule, a tick of the old one that is due still runs. Otherwise
-     *       the latest past tick runs only if it is nearer to the old schedule's next tick than to
-     *       its last. Earlier ones are only logged, also with {@link #atLeastOnce}.
+     *   <li>After a change of the schedule, a tick of the old one that is due still runs, and
+     *       replaces the new ticks of its date, week, month, quarter or year. Otherwise only the
+     *       latest past tick can run, as it does if that period would else have no run. Omitted
+     *       ticks are only logged, also with {@link #atLeastOnce}.
      *   <li>A holder's ticks share a fencing token. The lease's value is {@code job}, unless the
      *       settings have one.
      *   <li>A provider runs at most 256 ticks at once, or its setting {@code ticks-max}. The others
@@ -471,9 +472,9 @@ public final class Singleton implements AutoCloseable {
      *       idempotency key. Attempts never overlap while they hold the lease. As with any task,
      *       one that has lost the lease and not yet stopped needs a fence.
      *   <li>All ticks run, in order, so later ones wait for an unfinished one. A tick is abandoned
-     *       once 1,000 later ones are due, or one is and the tick is seven days old, or at its
-     *       {@link #maxLateness}. That never cancels an attempt. The holder logs an error, and the
-     *       job is {@linkplain SingletonStatistics#failing failing}.
+     *       once it is seven days old and a later one is due, or at its {@link #maxLateness}. That
+     *       never cancels an attempt. The holder logs an error, and the job is {@linkplain
+     *       SingletonStatistics#failing failing}.
      *   <li>A tick that is done is recorded in the store, and then never runs again. A crash
      *       between the task's return and that record repeats the tick, and so does a restore of an
      *       older record.

@@ -14,8 +14,13 @@ final class OperatorRequests {
 
   private OperatorRequests() {}
 
+  /** An earlier requested run must be of the same tick, and must not have started. */
   static void runIf(Draft draft, Instant tick, Condition condition) {
-    if (condition == Condition.IF_SCHEDULED && !draft.timetable.hasTick(tick)) {
+    if (draft.rerun != null) {
+      draft.report(
+          Level.INFO,
+          "ignores a second request to run the tick of " + tick + ", whose run has yet to start");
+    } else if (condition == Condition.IF_SCHEDULED && !draft.timetable.hasTick(tick)) {
       draft.refused = tick;
       draft.report(
           Level.WARNING,
@@ -43,7 +48,9 @@ final class OperatorRequests {
 
   /** A tick that the schedule still owes gets no second run. It only need not wait for a retry. */
   private static void runAgain(Draft draft, Instant tick) {
-    if (draft.isOpen(tick) && MissedTicks.isGivenUp(draft)) {
+    if (draft.isOpen(tick) && draft.running != null) {
+      draft.rerun = new Open(tick, 0);
+    } else if (draft.isOpen(tick) && MissedTicks.isGivenUp(draft)) {
       // With atLeastOnce it also stays open, so that it is abandoned if the requested run fails.
       draft.rerun = new Open(tick, 0);
       draft.open = draft.atLeastOnce ? draft.open : null;

@@ -1,5 +1,7 @@
 package io.leasehold.singleton.simulation;
 
+import static java.time.temporal.ChronoUnit.DAYS;
+
 import io.leasehold.singleton.JobInfo.Outcome;
 import java.time.Duration;
 import java.time.Instant;
@@ -191,10 +193,7 @@ final class HistoryCheck {
 
   private boolean isBeyondBacklog(Instant tick, Schedule schedule) {
     boolean isOld = !tick.plus(Duration.ofDays(7)).isAfter(latestClock);
-    int laterTicks = world.atLeastOnce && !isOld ? 1_000 : 1;
-    return Stream.iterate(schedule.after(tick), schedule::after)
-        .limit(laterTicks)
-        .noneMatch(latestClock::isBefore);
+    return (isOld || !world.atLeastOnce) && !schedule.after(tick).isAfter(latestClock);
   }
 
   /**
@@ -211,10 +210,10 @@ final class HistoryCheck {
                 .filter(it -> it.tick().equals(time))
                 .limit(1)
                 .anyMatch(it -> it.outcome() != Outcome.SUCCEEDED);
-    require(
+    List<Event> waited =
         history.subList(place, history.size()).stream()
-            .anyMatch(event ->
-                switch (event) {
+            .takeWhile(event ->
+                !switch (event) {
                   case Event.Started start -> start.tick().equals(time);
                   case Event.Shown shown ->
                       shown.last().tick().equals(time)
@@ -224,9 +223,25 @@ final class HistoryCheck {
                   case Event.SkipRequested skip -> skip.tick().equals(time);
                   case Event.Removed _ -> true; // It drops a pending request.
                   default -> false;
-                }),
-        "lost request",
-        request);
+                })
+            .toList();
+    require(place + waited.size() < history.size(), "lost request", request);
+    checkTurns(request, waited);
+  }
+
+  /** Once a healthy holder knows of a request, no two scheduled attempts start in a row. */
+  private void checkTurns(Event.RunRequested request, List<Event> waited) {
+    boolean afterScheduled = false;
+    for (Event event : waited) {
+      if (event instanceof Event.Started start) {
+        boolean isScheduled =
+            start.at().isAfter(request.at().plusSeconds(1))
+                && !isDisturbed(start.owner(), start.at())
+                && all(Event.RunRequested.class).noneMatch(it -> it.tick().equals(start.tick()));
+        require(!afterScheduled || !isScheduled, "overtaken request", request);
+        afterScheduled = isScheduled;
+      }
+    }
   }
 
   private void checkCompleteness() {
@@ -284,8 +299,22 @@ final class HistoryCheck {
     Duration length = Duration.between(before.last, time);
     Duration longest = Collections.max(schedules.stream().map(Schedule::longestGap).toList());
     Duration shortest = Collections.min(schedules.stream().map(Schedule::shortestGap).toList());
+    boolean isNextDate =
+        schedules.stream()
+            .anyMatch(it -> it.hasDates() && it.afterDateOf(before.last).equals(time));
+    // A past tick that is too late is only logged, unless it has the stored tick's date.
+    boolean mayBeTooLate = world.maxLateness.filter(it -> it.compareTo(longest) < 0).isPresent();
     require(
-        length.multipliedBy(2).compareTo(longest.multipliedBy(3)) <= 0, "lost in a change", gap);
+        isNextDate
+            || length.multipliedBy(2).compareTo(longest.multipliedBy(mayBeTooLate ? 4 : 3)) <= 0,
+        "lost in a change",
+        gap);
+    require(
+        !schedules.stream().allMatch(HistoryCheck::isDailyInUtcAwayFromMidnight)
+            || isFirst
+            || !time.isAfter(before.last.truncatedTo(DAYS).plus(2, DAYS)),
+        "date lost in a change",
+        gap);
     boolean wasPast =
         schedulesBetween(before.last, time).stream().noneMatch(it -> it.hasTick(time));
     // After an earlier change, the last period may have been shorter than any schedule's.
@@ -296,10 +325,18 @@ final class HistoryCheck {
     require(
         isFirst
             || !wasPast
+            || isNextDate
+            || (world.maxLateness.isPresent() && before.starts == 0)
             || length.multipliedBy(2).compareTo(shortest) >= 0
             || hasWrongClock(before.last, tick.firstSeen),
         "doubled in a change",
         gap);
+  }
+
+  private static boolean isDailyInUtcAwayFromMidnight(Schedule schedule) {
+    return schedule instanceof Schedule.Every(var period, var offset, _)
+        && period.equals(Duration.ofDays(1))
+        && offset.compareTo(Duration.ofHours(3)) > 0;
   }
 
   /** Returns the schedules of the processes in this time, and of the last ones before it. */
