@@ -3,7 +3,7 @@ package io.leasehold.store.protocol;
 /** Identifies this build's release. The Maven version is the same in all releases. */
 public final class Release {
 
-  public static final int NUMBER = 16;
+  public static final int NUMBER = 17;
 
   /** The remedy for a member or client that is too old to run beside this release. */
   public static final String COLD_UPGRADE =
