@@ -14,6 +14,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import picocli.CommandLine;
 import tools.jackson.databind.JavaType;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.introspect.ClassIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -112,7 +113,11 @@ public final class ServerInterface {
         introspector
             .introspectForSerialization(record, introspector.introspectClassAnnotations(record))
             .findProperties()
-            .forEach(field -> lines.add("json " + name + " " + field.getName()));
+            .stream()
+            .map(BeanPropertyDefinition::getName)
+            // Jackson's placeholder for an unwrapped component is no field.
+            .filter(field -> !field.startsWith("@JsonUnwrapped"))
+            .forEach(field -> lines.add("json " + name + " " + field));
       }
     }
   }
