@@ -39,7 +39,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@link #writeCluster} produced {@code cluster-9e6e8d9.zip} and {@code backup-9e6e8d9.zip}, and
  * {@link #writeMovedCluster} produced the clusters and backups of the later releases. {@link
  * #writeCheckpoints} produced {@code node-folder-3.zip} and {@code backup-checkpoints.zip} for
- * release 16. Never change a fixture; add one for each new format.
+ * release 16, and {@link #writeRestoredCluster} the cluster and backup of aadfe0c. Never change a
+ * fixture; add one for each new format.
  */
 final class OldFolderIT {
 
@@ -127,6 +128,51 @@ final class OldFolderIT {
       HOLDER.call(node, new Command.DeleteCheckpoint("deleted", token));
       get(node.backupConfirmed(backup), LIMIT);
     }
+  }
+
+  /**
+   * Like {@link #writeCluster}, for a restored cluster with checkpoints. Its log also has an entry
+   * that closes two sessions.
+   */
+  static void writeRestoredCluster(Path scratch, Path root, Path backup) throws Exception {
+    Path first = scratch.resolve("first.zip");
+    try (StoreNode node = StoreNode.start(config(scratch.resolve("n1")))) {
+      HOLDER.open(node, TTL);
+      WAITER.open(node, TTL);
+      awaitUntil(() -> StoreCluster.checkpoints(node).isGateOpen());
+      save(node, "restored", 1);
+      get(node.backupConfirmed(first), LIMIT);
+    }
+    try (var cluster = new StoreCluster("second", root, FreeMembers.three(), config -> config)) {
+      for (Member member : cluster.members()) {
+        var _ = StoreNode.restore(first, cluster.config(member.id()), Optional.of(HOLDER_WAIT));
+      }
+      cluster.startAll();
+      StoreNode node = cluster.node("n1");
+      save(node, "in the snapshot", 2);
+      contend(node, "in the snapshot", 3);
+      for (StoreNode each : cluster.nodes()) {
+        cluster.awaitSameIndex(each, node);
+        get(each.snapshot(), LIMIT);
+      }
+      save(node, "in the log", 4);
+      contend(node, "in the log", 5);
+      HOLDER.call(node, acquire("no value", TTL, 6));
+      closeTogether(node, new Client(3), new Client(4));
+      get(node.backupConfirmed(backup), LIMIT);
+      cluster.awaitSameIndex(cluster.node("n2"), node);
+    }
+  }
+
+  /** Frees two sessions' leases in one combined entry, and waits until the node has applied it. */
+  private static void closeTogether(StoreNode node, Client one, Client other) throws Exception {
+    granted(one.hold(node, "closed first", TTL).replies().getFirst());
+    granted(other.hold(node, "closed second", TTL).replies().getFirst());
+    var first = node.proposeCombined(one.batch(new Command.CloseSession()), 0, LIMIT);
+    var second = node.proposeCombined(other.batch(new Command.CloseSession()), 0, Duration.ZERO);
+    long index = get(first, LIMIT).index();
+    assertThat(get(second, LIMIT).index()).isEqualTo(index);
+    get(node.readAt(index), LIMIT);
   }
 
   private static void save(StoreNode node, String name, long id) {
@@ -286,16 +332,51 @@ final class OldFolderIT {
     assertHoldsTheCheckpoints(config, true);
   }
 
+  @Test
+  void restoredClusterWithCheckpointsStartsWithoutOneMember() throws Exception {
+    unpack("cluster-aadfe0c.zip", root);
+    StoreCluster.delete(root.resolve("n2/table")); // n2 has to replay its snapshot and log
+
+    try (var cluster = new StoreCluster("second", root, FreeMembers.three(), config -> config)) {
+      try (DataDirectory directory = DataDirectory.open(cluster.config("n1"))) {
+        assertThat(directory.identity().origin().holderWait()).isEqualTo(HOLDER_WAIT);
+      }
+      StoreNode n1 = cluster.start("n1");
+      StoreNode n2 = cluster.start("n2");
+
+      assertHoldsTheValues(n1, new Client(11));
+      assertHoldsTheValues(n2, new Client(12));
+      assertHoldsTheCheckpoints(n1, false);
+      assertHoldsTheCheckpoints(n2, false);
+    }
+  }
+
+  @Test
+  void backupOfARestoredClusterKeepsItsValuesAndCheckpoints() throws Exception {
+    StoreConfig config = restoredConfig();
+
+    WithoutWait.restore(copy("backup-aadfe0c.zip"), config);
+
+    try (StoreNode node = SingleNodes.start(config)) {
+      assertHoldsTheValues(node, new Client(11));
+      assertHoldsTheCheckpoints(node, true);
+    }
+  }
+
   private static void assertHoldsTheCheckpoints(StoreConfig config, boolean restored)
       throws Exception {
     try (StoreNode node = SingleNodes.start(config)) {
-      assertThat(StoreCluster.checkpoints(node).checkpoints())
-          .extracting(SavedCheckpoint::name, SavedCheckpoint::text, SavedCheckpoint::restored)
-          .containsExactly(
-              tuple("in the log", "grüße in the log", restored),
-              tuple("in the snapshot", "grüße in the snapshot", restored),
-              tuple("restored", "grüße restored", true));
+      assertHoldsTheCheckpoints(node, restored);
     }
+  }
+
+  private static void assertHoldsTheCheckpoints(StoreNode node, boolean restored) throws Exception {
+    assertThat(StoreCluster.checkpoints(node).checkpoints())
+        .extracting(SavedCheckpoint::name, SavedCheckpoint::text, SavedCheckpoint::restored)
+        .containsExactly(
+            tuple("in the log", "grüße in the log", restored),
+            tuple("in the snapshot", "grüße in the snapshot", restored),
+            tuple("restored", "grüße restored", true));
   }
 
   private StoreConfig fixtureMember(String id, List<Member> members) {

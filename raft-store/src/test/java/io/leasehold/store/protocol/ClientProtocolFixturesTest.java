@@ -84,7 +84,8 @@ final class ClientProtocolFixturesTest {
         "schema-453f611.txt",
         "schema-9e58e06.txt",
         "schema-669351e.txt",
-        "schema-0b0cd96.txt"
+        "schema-0b0cd96.txt",
+        "schema-aadfe0c.txt"
       })
   void releasedFieldsKeepTheirNamesNumbersAndTypes(String fixture) throws IOException {
     try (InputStream in = getClass().getResourceAsStream(fixture)) {

@@ -14,9 +14,11 @@ import io.leasehold.store.protocol.proto.AdminProtos.AdminRequest;
 import io.leasehold.store.protocol.proto.AdminProtos.AdminResponse;
 import io.leasehold.store.protocol.proto.ClientProtos.Request;
 import io.leasehold.store.protocol.proto.ClientProtos.Response;
+import io.leasehold.store.protocol.proto.IntroductionProto;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -89,6 +91,13 @@ final class ProtocolMessagesTest {
         Map.of("checkpoints", response),
         ClientProtocol.CONNECT::parseResponse);
     assertThat(ClientCodec.checkpoints(response.getCheckpoints())).isEqualTo(page);
+  }
+
+  @Test
+  void turnsAndAnnouncedStopsAreReadAndWrittenAsReleased() throws IOException {
+    check("requests-aadfe0c.txt", followRequests(), ClientProtocol.CONNECT::parseRequest);
+    check("responses-aadfe0c.txt", turnResponses(), ClientProtocol.CONNECT::parseResponse);
+    check("introductions-aadfe0c.txt", introductions(), ProtocolMessagesTest::parseIntroduction);
   }
 
   @Test
@@ -207,6 +216,32 @@ final class ProtocolMessagesTest {
   static Map<String, Response> backOffResponses() throws IOException {
     return parse(
         Response.class, "failure { message: 'is overloaded' not_applied: true back_off: true }");
+  }
+
+  static Map<String, Request> followRequests() throws IOException {
+    return parse(Request.class, "read { index: 42 follow { queue: 'jobs/a/permits#' ticket: 7 } }");
+  }
+
+  static Map<String, Response> turnResponses() throws IOException {
+    return parse(
+        Response.class,
+        "followed: true",
+        "turn { ticket: 7 slot: 3 rejected: true others_wait: true }");
+  }
+
+  static Map<String, IntroductionProto> introductions() throws IOException {
+    return parse(
+        IntroductionProto.class,
+        "damaged_table: true",
+        "run { id: 9 stopping: true work_needs_millis: 20000 }");
+  }
+
+  private static IntroductionProto parseIntroduction(InputStream in) {
+    try {
+      return IntroductionProto.parseFrom(in);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Parses protobuf's text format, and names each message after its first field. */
