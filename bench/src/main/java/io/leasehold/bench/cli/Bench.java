@@ -6,7 +6,6 @@ import io.leasehold.bench.clients.HttpFleets;
 import io.leasehold.bench.clients.ManyClients;
 import io.leasehold.bench.cluster.BenchLog;
 import io.leasehold.bench.compare.Compare;
-import io.leasehold.bench.compare.RoundTrips;
 import io.leasehold.bench.faults.Faults;
 import io.leasehold.bench.features.Features;
 import io.leasehold.bench.jmh.Throughput;
@@ -28,7 +27,6 @@ import picocli.CommandLine.Command;
       Measure.class,
       Features.class,
       Compare.class,
-      RoundTrips.class,
       Faults.class,
       ManyJobs.class,
       ManyClients.class,

@@ -41,7 +41,6 @@ final class FleetRun implements AutoCloseable {
       int newcomers,
       boolean tls,
       @Nullable Path secrets,
-      int busyLoops,
       double memberCpu,
       Duration settle,
       Duration limit) {}
@@ -89,9 +88,6 @@ final class FleetRun implements AutoCloseable {
       holders.ask("connect " + plan.clients + " " + plan.atOnce);
       cpu.add("holders", holders.pid());
       boolean served = endPhase("connect", holders);
-      for (int i = 0; i < plan.busyLoops; i++) {
-        processes.start("busy-" + i, Program.of("sh", "-c", "while kill -0 $PPID; do :; done"));
-      }
       for (Scenario scenario : plan.scenarios) {
         if (!served || !settle(holders)) {
           notes.add("Skipped the remaining scenarios, because some clients were not served.");

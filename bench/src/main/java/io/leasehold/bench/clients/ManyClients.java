@@ -94,9 +94,6 @@ public final class ManyClients implements Callable<Integer> {
   @Option(names = "--limit", description = "Seconds to wait for unserved clients in each phase.")
   int limitSeconds = 120;
 
-  @Option(names = "--busy", description = "Busy processes, from the time when all have connected.")
-  int busyLoops;
-
   @Option(
       names = "--member-cpu",
       paramLabel = "CORES",
@@ -175,7 +172,6 @@ public final class ManyClients implements Callable<Integer> {
             newcomers,
             tls != null,
             tls == null || tls.isEmpty() ? null : Path.of(tls),
-            busyLoops,
             memberCpu,
             Duration.ofSeconds(settleSeconds),
             Duration.ofSeconds(limitSeconds));

@@ -20,13 +20,6 @@ public record Certificates(Path folder) {
   private static final String REQUEST =
       "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2";
 
-  void create() {
-    createCa();
-    for (int node = 0; node < Site.NODES; node++) {
-      issue("n" + node, "leasehold:bench");
-    }
-  }
-
   /** Takes the keys and certificates that docs/deploy/secrets.sh has written into a directory. */
   public void copyFrom(Path secrets) throws IOException {
     for (String secret : List.of("leasehold-members", "leasehold-client")) {
@@ -61,21 +54,6 @@ public record Certificates(Path folder) {
   /** The CA's certificate, as PEM. */
   public Path ca() {
     return folder.resolve("ca.crt");
-  }
-
-  /** A node's key, as PEM. */
-  public Path key(int node) {
-    return folder.resolve("n" + node + ".key");
-  }
-
-  /** A node's certificate, as PEM. */
-  public Path certificate(int node) {
-    return folder.resolve("n" + node + ".crt");
-  }
-
-  /** A node's key and certificate, as PKCS12. */
-  public Path keyStore(int node) {
-    return folder.resolve("n" + node + ".p12");
   }
 
   private void run(String command) {

@@ -75,9 +75,7 @@ final class Chart {
         };
     bars.setBarPainter(new StandardBarPainter());
     bars.setShadowVisible(false);
-    NumberAxis axis =
-        new NumberAxis(
-            scenario.workload == Scenario.Workload.HANDOVER ? "hand-overs/s" : "cycles/s");
+    NumberAxis axis = new NumberAxis("cycles/s");
     axis.setNumberFormatOverride(NumberFormat.getIntegerInstance(Locale.ROOT));
     CategoryPlot plot = new CategoryPlot(data, new CategoryAxis(), axis, bars);
     plot.setOrientation(PlotOrientation.HORIZONTAL);

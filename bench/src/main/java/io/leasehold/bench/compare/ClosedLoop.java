@@ -4,9 +4,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 /** One round of callers that each acquire and release until the end of a measurement window. */
 final class ClosedLoop {
 
-  private static final Duration MAX_WAIT = Duration.ofSeconds(3);
   private static final long MAX_LATENCY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final LongSupplier clock;
@@ -28,7 +25,6 @@ final class ClosedLoop {
   private final AtomicHistogram acquires = new AtomicHistogram(1_000, MAX_LATENCY_NANOS, 3);
   private final LongAdder releases = new LongAdder();
   private final LongAdder failures = new LongAdder();
-  private final Queue<Tally.Grant> grants = new ConcurrentLinkedQueue<>();
   private final List<Caller> callers = new ArrayList<>();
   private volatile String error = "";
 
@@ -51,11 +47,11 @@ final class ClosedLoop {
     caller.cycleAsync();
   }
 
-  /** Starts a caller on its own thread, which ZooKeeper's mutex requires. */
-  void startBlocking(int id, Contender contender, boolean contended) {
+  /** Starts a caller on its own thread. */
+  void startBlocking(int id, Contender contender) {
     Caller caller = new Caller(id, contender);
     callers.add(caller);
-    Thread thread = new Thread(() -> caller.cycleBlocking(contended), "caller");
+    Thread thread = new Thread(caller::cycleBlocking, "caller");
     thread.setDaemon(true);
     thread.start();
   }
@@ -70,11 +66,7 @@ final class ClosedLoop {
     ByteBuffer encoded = ByteBuffer.allocate(acquires.getNeededByteBufferCapacity());
     acquires.encodeIntoByteBuffer(encoded);
     return new Tally(
-        acquires.getTotalCount() + releases.sum(),
-        failures.sum(),
-        error,
-        encoded.flip(),
-        List.copyOf(grants));
+        acquires.getTotalCount() + releases.sum(), failures.sum(), error, encoded.flip());
   }
 
   private void fail(String reason) {
@@ -117,19 +109,12 @@ final class ClosedLoop {
           });
     }
 
-    void cycleBlocking(boolean contended) {
+    void cycleBlocking() {
       while (lastResponse < end) {
         try {
-          onAcquire(
-              (contended ? contender.acquire(MAX_WAIT) : contender.acquire())
-                  .toCompletableFuture()
-                  .join(),
-              null);
+          onAcquire(contender.acquire().toCompletableFuture().join(), null);
         } catch (RuntimeException e) {
           onAcquire(null, e);
-        }
-        if (contended && counts()) {
-          grants.add(new Tally.Grant(lastResponse, id));
         }
         try {
           contender.release().toCompletableFuture().join();

@@ -18,7 +18,6 @@ final class Cluster implements Subject, AutoCloseable {
 
   private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
-  private static final Duration LATENCY_TIMEOUT = Duration.ofSeconds(90);
   private static final Duration HOLD_TIMEOUT = Duration.ofMinutes(30);
 
   /**
@@ -45,18 +44,14 @@ final class Cluster implements Subject, AutoCloseable {
   /** Starts the processes and waits for a leader. The caller closes the cluster in any case. */
   void start(Path parent, List<Scenario> scenarios) throws IOException, InterruptedException {
     Store store = candidate.store();
-    boolean tls = scenarios.getFirst().setting == Scenario.Setting.TLS;
     boolean remote = scenarios.stream().filter(this::supports).anyMatch(Scenario::isRemote);
-    Path folder = Files.createDirectory(parent.resolve(name() + (tls ? "-tls" : "")));
-    if (tls) {
-      new Certificates(folder).create();
-    }
+    Path folder = Files.createDirectory(parent.resolve(name()));
     List<Integer> ports = FreePorts.find(Site.NODES);
     List<Integer> clientPorts = FreePorts.find(remote ? Site.NODES : 0);
     int count = store.isEmbedded() ? Site.NODES + (remote ? 1 : 0) : 1;
     for (int i = 0; i < count; i++) {
       workers.add(
-          new WorkerProcess(candidate, new Site(store.name(), i, folder, ports, clientPorts, tls)));
+          new WorkerProcess(candidate, new Site(store.name(), i, folder, ports, clientPorts)));
     }
     for (WorkerProcess worker : workers) {
       worker.receive(Boolean.class, START_TIMEOUT);
@@ -81,20 +76,6 @@ final class Cluster implements Subject, AutoCloseable {
     }
   }
 
-  /** Returns each round's median in milliseconds. The cluster must serve remote callers. */
-  double[] runLatency(LatencyRow row, int rounds) throws IOException, InterruptedException {
-    int leader = leader(false);
-    WorkerProcess callers = workers.getLast();
-    callers.send(new Worker.RunLatency(row, leader, rounds, load.window.toNanos()));
-    double[] medians =
-        callers.receive(
-            double[].class, load.window.plusSeconds(1).multipliedBy(rounds).plus(LATENCY_TIMEOUT));
-    if (leader(false) != leader) {
-      throw new IOException("the leader changed");
-    }
-    return medians;
-  }
-
   @Override
   public String name() {
     return candidate.name();
@@ -105,38 +86,13 @@ final class Cluster implements Subject, AutoCloseable {
     return candidate.store().supports(scenario);
   }
 
-  /** Returns this cluster with callers that save checkpoints, so that both share their JVMs. */
-  Subject saves() {
-    return new Subject() {
-      @Override
-      public String name() {
-        return "saves";
-      }
-
-      @Override
-      public boolean supports(Scenario scenario) {
-        return scenario.workload.names == Worker.Names.OWN;
-      }
-
-      @Override
-      public Sample measure(Scenario scenario) throws IOException, InterruptedException {
-        return Cluster.this.measure(scenario, Worker.Names.HELD_FOR_SAVES);
-      }
-    };
-  }
-
   @Override
   public Sample measure(Scenario scenario) throws IOException, InterruptedException {
-    return measure(scenario, scenario.workload.names);
-  }
-
-  private Sample measure(Scenario scenario, Worker.Names names)
-      throws IOException, InterruptedException {
     if (!processes.stream().allMatch(ProcessHandle::isAlive)) {
       throw new IOException("a process of the cluster exited");
     }
     int leader = leader(true);
-    Map<WorkerProcess, List<Worker.CallerId>> callers = place(scenario, names, leader);
+    Map<WorkerProcess, List<Worker.CallerId>> callers = place(scenario, leader);
     for (var entry : callers.entrySet()) {
       entry.getKey().send(new Worker.Prepare(entry.getValue()));
       entry.getKey().receive(Boolean.class, TIMEOUT);
@@ -155,9 +111,7 @@ final class Cluster implements Subject, AutoCloseable {
     Histogram acquires = new Histogram(3);
     tallies.forEach(tally -> acquires.add(tally.latencies()));
     return new Sample(
-        scenario.workload == Scenario.Workload.HANDOVER
-            ? (double) Tally.handOvers(tallies)
-            : tallies.stream().mapToLong(Tally::operations).sum() / 2.0,
+        tallies.stream().mapToLong(Tally::operations).sum() / 2.0,
         window / 1e9,
         used,
         acquires,
@@ -169,15 +123,13 @@ final class Cluster implements Subject, AutoCloseable {
   /** Runs one caller on the current leader, and returns its {@link PacedCycles#run latencies}. */
   long[] runPaced(long start, Duration period, int cycles)
       throws IOException, InterruptedException {
-    var placed =
-        place(Scenario.FIRST_MINUTE, Worker.Names.OWN, leader(false)).entrySet().iterator().next();
+    var placed = place(Scenario.FIRST_MINUTE, leader(false)).entrySet().iterator().next();
     WorkerProcess worker = placed.getKey();
     worker.send(new Worker.RunPaced(placed.getValue().getFirst(), start, period.toNanos(), cycles));
     return worker.receive(long[].class, period.multipliedBy(cycles).plus(TIMEOUT));
   }
 
-  private Map<WorkerProcess, List<Worker.CallerId>> place(
-      Scenario scenario, Worker.Names names, int leader) {
+  private Map<WorkerProcess, List<Worker.CallerId>> place(Scenario scenario, int leader) {
     Map<WorkerProcess, List<Worker.CallerId>> callers = new LinkedHashMap<>();
     for (int caller = 0; caller < scenario.callers; caller++) {
       int connection = scenario.connection(caller, leader, load.connections);
@@ -185,7 +137,7 @@ final class Cluster implements Subject, AutoCloseable {
       callers
           .computeIfAbsent(
               workers.get(inMember ? connection : workers.size() - 1), _ -> new ArrayList<>())
-          .add(new Worker.CallerId(caller, connection, names));
+          .add(new Worker.CallerId(caller, connection));
     }
     return callers;
   }

@@ -26,14 +26,7 @@ import picocli.CommandLine.Spec;
 /**
  * The comparison's command line. Exits with 1 if a selected row could not be fully measured.
  *
- * <p>docs/internals/measuring.md has the method and the main rows. Of the others, {@code
- * new-names-64} uses an unused name for each acquire, and {@code tls-64} uses mutual TLS. In {@code
- * handover}, one owner per member contends for one lease. The floor is a minimal log that is synced
- * on two of three nodes, without elections, expiry or recovery.
- *
- * <p>The data centre rows ({@code dc-}) have 1 ms per round trip and per sync. They need Linux 5.5,
- * {@code /dev/net/tun}, and root or user namespaces. The delays are calibrated once, and can drift
- * afterwards.
+ * <p>docs/internals/measuring.md has the method and the rows.
  *
  * <p>With {@code --held 1000000}, each cluster also holds that many other leases, a third on each
  * embedded member. Add {@code --jvm-option=-Xmx1g} for them.
@@ -70,10 +63,7 @@ public final class Compare implements Callable<Integer> {
       defaultValue = "600ms")
   private Duration duration = Duration.ZERO;
 
-  @Option(
-      names = "--warm-up",
-      description = "Average warm-up per cluster; half of it with TLS.",
-      defaultValue = "3m")
+  @Option(names = "--warm-up", description = "Average warm-up per cluster.", defaultValue = "3m")
   private Duration warmUp = Duration.ZERO;
 
   @Option(names = "--cold-rounds", description = "New clusters per store in first-minute.")
@@ -90,11 +80,6 @@ public final class Compare implements Callable<Integer> {
 
   @Option(names = "--blocking", description = "Give each caller a thread.")
   private boolean blocking;
-
-  @Option(
-      names = "--saves",
-      description = "Add the first store's checkpoint saves to each table. Two count as a cycle.")
-  private boolean saves;
 
   @Option(names = "--held", description = "Other leases that each cluster holds throughout.")
   private int held;
@@ -126,10 +111,6 @@ public final class Compare implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     validate();
-    Path delayed = LoopbackDelays.inheritedFolder().orElse(null);
-    if (delayed != null) {
-      return measure(delayed, new LoopbackDelays(delayed)) ? 0 : 1;
-    }
     long start = System.nanoTime();
     PrintWriter out = cli().getOut();
     Path folder =
@@ -149,9 +130,7 @@ public final class Compare implements Callable<Integer> {
         duration.toMillis(),
         seed,
         stores.getFirst());
-    boolean needsDelayLine =
-        rows.stream().anyMatch(row -> row.setting == Scenario.Setting.DATA_CENTRE);
-    boolean complete = needsDelayLine ? measureUnderDelayLine(folder) : measure(folder, null);
+    boolean complete = measure(folder);
     out.println("Finished in " + Duration.ofNanos(System.nanoTime() - start).toSeconds() + " s.");
     if (!complete) {
       out.println("Some rounds are missing; see the logs in " + folder);
@@ -161,21 +140,7 @@ public final class Compare implements Callable<Integer> {
     return 0;
   }
 
-  private boolean measureUnderDelayLine(Path folder) throws IOException, InterruptedException {
-    ProcessBuilder relaunch;
-    try {
-      relaunch = LoopbackDelays.relaunch(folder, cli());
-    } catch (IOException e) {
-      cli().getOut().println("Skipping the data-centre rows: " + e.getMessage() + "\n");
-      rows.removeIf(row -> row.setting == Scenario.Setting.DATA_CENTRE);
-      measure(folder, null);
-      return false;
-    }
-    return relaunch.start().waitFor() == 0;
-  }
-
-  private boolean measure(Path folder, @Nullable LoopbackDelays delays)
-      throws IOException, InterruptedException {
+  private boolean measure(Path folder) throws IOException, InterruptedException {
     List<Candidate> candidates = new ArrayList<>();
     for (String name : names()) {
       Store store =
@@ -196,13 +161,12 @@ public final class Compare implements Callable<Integer> {
             candidates,
             rows.stream().distinct().sorted().toList(),
             new Cluster.Load(duration, connections, blocking, held),
-            saves,
             rounds,
             warmUp,
             coldRounds,
             coldTime,
             seed);
-    return new Comparison(plan, folder, delays, cli().getOut()).run(chart);
+    return new Comparison(plan, folder, cli().getOut()).run(chart);
   }
 
   private List<String> names() {

@@ -14,9 +14,4 @@ public interface Contender {
 
   /** Completes when the store has freed the lease. */
   CompletionStage<?> release();
-
-  /** Acquires the lease, and returns a caller whose acquire and release each save a checkpoint. */
-  default Contender saver() {
-    throw new UnsupportedOperationException("this store has no checkpoints");
-  }
 }

@@ -14,7 +14,7 @@ public interface Endpoint {
    */
   Contender contender(int connection, String lease, String owner);
 
-  /** Starts to connect a new client, if the store {@linkplain Store#hasClients has clients}. */
+  /** Starts to connect a new client, if the store has clients. */
   default MemberClient connect(int node) {
     throw new UnsupportedOperationException("this endpoint has no clients");
   }

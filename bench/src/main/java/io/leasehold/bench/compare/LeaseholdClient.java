@@ -1,6 +1,5 @@
 package io.leasehold.bench.compare;
 
-import io.leasehold.Checkpoint;
 import io.leasehold.Lease;
 import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseInspector;
@@ -59,11 +58,6 @@ public final class LeaseholdClient implements MemberClient {
 
   public LeaseSettings settings(String name) {
     return LeaseSettings.of(name, owner, TTL);
-  }
-
-  @Override
-  public void read(String lease) {
-    var _ = provider.inspector().find(lease).toCompletableFuture().join();
   }
 
   @Override
@@ -163,32 +157,6 @@ public final class LeaseholdClient implements MemberClient {
     @Override
     public CompletionStage<?> release() {
       return lease.release();
-    }
-
-    @Override
-    public Contender saver() {
-      var _ = lease.acquire().toCompletableFuture().join();
-      return new Saver(lease.checkpoint(lease.fencingToken().orElseThrow()), new AtomicInteger());
-    }
-  }
-
-  private record Saver(Checkpoint checkpoint, AtomicInteger saves) implements Contender {
-
-    private static final String PADDING = "x".repeat(100);
-
-    @Override
-    public CompletionStage<Boolean> acquire() {
-      return release().thenApply(_ -> true);
-    }
-
-    @Override
-    public CompletionStage<Boolean> acquire(Duration maxWait) {
-      return acquire();
-    }
-
-    @Override
-    public CompletionStage<?> release() {
-      return checkpoint.saveAsync(PADDING + saves.incrementAndGet());
     }
   }
 }

@@ -5,8 +5,6 @@ import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.RemoteLeases;
 import io.leasehold.raft.RemoteLeasesConfig;
 import io.leasehold.store.Member;
-import io.leasehold.store.TlsFiles;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -35,21 +33,6 @@ public final class LeaseholdStore implements Store {
   }
 
   @Override
-  public boolean hasClients() {
-    return true;
-  }
-
-  @Override
-  public boolean hasRecipes() {
-    return true;
-  }
-
-  @Override
-  public Optional<HttpCluster> startHttp(Path directory, String build) {
-    return Optional.of(new LeaseholdHttp(directory, build));
-  }
-
-  @Override
   public Endpoint open(Site site) {
     int node = site.worker();
     if (node == Site.NODES) {
@@ -58,10 +41,6 @@ public final class LeaseholdStore implements Store {
     MemberConfig config =
         MemberConfig.of(
             CLUSTER, IDS.get(node), members(site.ports()), site.folder().resolve(IDS.get(node)));
-    if (site.tls()) {
-      Certificates files = site.certificates();
-      config = config.withTls(new TlsFiles(files.key(node), files.certificate(node), files.ca()));
-    }
     if (!site.clientPorts().isEmpty()) {
       config = config.withClientPort(site.clientPorts().get(node));
     }

@@ -7,10 +7,7 @@ public interface MemberClient extends AutoCloseable {
 
   Contender contender(String lease);
 
-  /** Blocks until it has read a lease, with the consistency that is the store's default. */
-  void read(String lease) throws Exception;
-
-  /** Creates the recipes, if the store {@linkplain Store#hasRecipes has them}. */
+  /** Creates the recipes, if the store has them. */
   default RecipeLock recipeLock(String name) {
     throw new UnsupportedOperationException("this client has no recipes");
   }

@@ -5,7 +5,7 @@ import org.HdrHistogram.Histogram;
 /**
  * One store's measurement in one round.
  *
- * @param cycles completed cycles, or hand-overs
+ * @param cycles completed cycles
  * @param acquires acquire latencies in nanoseconds
  * @param error one of the failures, or an empty string
  */

@@ -11,24 +11,13 @@ import java.util.List;
  * @param folder the cluster's directory
  * @param ports the ports of embedded members
  * @param clientPorts their client ports; empty unless remote callers are measured
- * @param tls whether all connections use mutual TLS
  */
 public record Site(
-    String store,
-    int worker,
-    Path folder,
-    List<Integer> ports,
-    List<Integer> clientPorts,
-    boolean tls) {
+    String store, int worker, Path folder, List<Integer> ports, List<Integer> clientPorts) {
 
   /** The size of every cluster. */
   public static final int NODES = 3;
 
   /** The address of every node. */
   public static final String HOST = "127.0.0.1";
-
-  /** The cluster's certificates, which exist only with TLS. */
-  public Certificates certificates() {
-    return new Certificates(folder);
-  }
 }

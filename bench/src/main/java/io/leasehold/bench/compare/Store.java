@@ -1,9 +1,7 @@
 package io.leasehold.bench.compare;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.ServiceLoader;
 
 /** A store in the comparison. The {@code peers} profile adds implementations as services. */
@@ -25,27 +23,8 @@ public interface Store {
     return false;
   }
 
-  /** Whether the store has a {@link MemberClient}. */
-  default boolean hasClients() {
-    return false;
-  }
-
-  /** Whether the store's clients provide a {@link RecipeLock}. */
-  default boolean hasRecipes() {
-    return false;
-  }
-
   /** Starts one worker's part of the store, which runs until the worker exits. */
   Endpoint open(Site site);
-
-  /**
-   * Starts three members, if the store serves leases over HTTP.
-   *
-   * @param build the jar of another build of Leasehold, or empty
-   */
-  default Optional<HttpCluster> startHttp(Path directory, String build) {
-    return Optional.empty();
-  }
 
   /** Returns the store of this name. */
   static Store named(String name) {

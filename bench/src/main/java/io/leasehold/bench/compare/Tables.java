@@ -13,7 +13,6 @@ public final class Tables {
 
   /** One scenario's table. Ratios divide the reference's figure by that of the row's store. */
   static String scenario(Scenario scenario, List<Series> results, String reference) {
-    boolean handOvers = scenario.workload == Scenario.Workload.HANDOVER;
     Series base =
         results.stream()
             .filter(series -> series.store().equals(reference))
@@ -23,9 +22,9 @@ public final class Tables {
     text.append(
         header(
             "Store",
-            handOvers ? "Hand-overs/s" : "Cycles/s",
+            "Cycles/s",
             "Ratio",
-            handOvers ? "Wait p50, ms" : "Acquire p50, ms",
+            "Acquire p50, ms",
             "Ratio",
             "p99, ms",
             "CPU, µs each",

@@ -19,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
 import tools.jackson.databind.ObjectMapper;
 
 /**
@@ -43,8 +42,7 @@ final class Worker {
     @JsonSubTypes.Type(Hold.class),
     @JsonSubTypes.Type(Prepare.class),
     @JsonSubTypes.Type(Run.class),
-    @JsonSubTypes.Type(RunPaced.class),
-    @JsonSubTypes.Type(RunLatency.class)
+    @JsonSubTypes.Type(RunPaced.class)
   })
   sealed interface Request {}
 
@@ -63,18 +61,7 @@ final class Worker {
   /** Runs one cycle per period, and returns the {@link PacedCycles#run latencies}. */
   record RunPaced(CallerId caller, long start, long period, int cycles) implements Request {}
 
-  /** Runs rounds of {@code nanos} each, and returns their {@link LatencyCalls#run medians}. */
-  record RunLatency(LatencyRow row, int leader, int rounds, long nanos) implements Request {}
-
-  record CallerId(int number, int connection, Names names) {}
-
-  /** The leases that a caller uses. */
-  enum Names {
-    OWN,
-    CONTENDED,
-    NEW_EACH_CYCLE,
-    HELD_FOR_SAVES
-  }
+  record CallerId(int number, int connection) {}
 
   private final int number;
   private final Endpoint endpoint;
@@ -134,16 +121,12 @@ final class Worker {
       return new PacedCycles(System::nanoTime, LockSupport::parkNanos)
           .run(contender(paced.caller), paced.start, paced.period, paced.cycles);
     }
-    if (request instanceof RunLatency latency) {
-      return new LatencyCalls(endpoint, latency).run();
-    }
     Run run = (Run) request;
     Executor backoff = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS, Runnable::run);
     ClosedLoop loop = new ClosedLoop(System::nanoTime, backoff, run.start, run.end);
     for (CallerId id : run.callers) {
-      boolean contended = id.names == Names.CONTENDED;
-      if (run.blocking || contended) {
-        loop.startBlocking(id.number, contender(id), contended);
+      if (run.blocking) {
+        loop.startBlocking(id.number, contender(id));
       } else {
         loop.startAsync(id.number, contender(id));
       }
@@ -168,14 +151,7 @@ final class Worker {
         caller,
         id -> {
           String suffix = number + "-" + id.connection + "-" + id.number;
-          Function<String, Contender> of =
-              lease -> endpoint.contender(id.connection, lease, "owner" + suffix);
-          return switch (id.names) {
-            case OWN -> of.apply("lease" + suffix);
-            case CONTENDED -> of.apply("contended");
-            case NEW_EACH_CYCLE -> new NewNames("new" + suffix + "-", of);
-            case HELD_FOR_SAVES -> of.apply("saved" + suffix).saver();
-          };
+          return endpoint.contender(id.connection, "lease" + suffix, "owner" + suffix);
         });
   }
 }

@@ -61,11 +61,6 @@ public final class HttpCaller implements MemberClient {
     };
   }
 
-  @Override
-  public void read(String lease) {
-    var _ = get("/leases/" + lease);
-  }
-
   void readCheckpoint(String lease) {
     var _ = get("/leases/" + lease + "?checkpoint=true").required("checkpoint");
   }

@@ -87,7 +87,7 @@ final class LeaseholdDeployment implements Deployment {
 
   private void startDriver(Via via) {
     int worker = via == Via.EMBEDDED ? 0 : Site.NODES;
-    Site site = new Site(candidate.store().name(), worker, folder, ports, clientPorts, false);
+    Site site = new Site(candidate.store().name(), worker, folder, ports, clientPorts);
     drivers.put(via, new DriverProcess(candidate, site, httpPorts.get(Workload.MAIN_NODE)));
   }
 

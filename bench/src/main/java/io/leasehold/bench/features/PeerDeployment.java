@@ -24,7 +24,7 @@ final class PeerDeployment implements Deployment {
 
   @Override
   public void start() throws IOException {
-    Site site = new Site(peer.name(), 0, folder, List.of(), List.of(), false);
+    Site site = new Site(peer.name(), 0, folder, List.of(), List.of());
     drivers.add(new DriverProcess(candidate, site, 0));
     address = Site.HOST + ":" + drivers.getFirst().ask("port");
   }

@@ -42,7 +42,7 @@ public final class Measure implements Callable<Integer> {
   @Option(names = "--parts", split = ",", description = "Only these parts, even if they are saved.")
   private List<String> selected = new ArrayList<>();
 
-  @Option(names = "--all", description = "All parts instead of the default ones. Takes hours.")
+  @Option(names = "--all", description = "All parts instead of the default ones.")
   private boolean all;
 
   @Option(

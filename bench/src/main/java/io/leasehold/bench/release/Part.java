@@ -48,35 +48,18 @@ record Part(String name, String command, int maxExitCode) {
               "--tls --clients 300 --scenarios rest,kill,freeze,restart --stores leasehold,zookeeper"),
           fleet("tls-1000", "--tls --clients 1000 --scenarios kill,kill,kill --limit 300"),
           fleet(
-              "tls-1000-busy",
-              "--tls --clients 1000 --scenarios kill --busy 4 --settle 0 --limit 300"),
-          fleet(
               "newcomers-700",
               "--clients 700 --newcomers 700 --scenarios newcomers,pause --member-cpu 0.25 --jvm-option=-XX:TieredStopAtLevel=1"),
           fleet(
               "tls-400-limited",
               "--tls --clients 400 --scenarios kill --member-cpu 0.3 --jvm-option=-XX:TieredStopAtLevel=1"),
           fleet("plain-3000", "--clients 3000 --scenarios rest,kill --limit 240"),
-          of(
-              "handover",
-              "compare --warm-up 2m --rounds 21 --chart bench/results/handover.png --rows handover --stores leasehold,jgroups,zookeeper"),
-          of(
-              "earlier-build",
-              "compare --warm-up 1m --cold-rounds 1 --cold-time 15s --chart bench/results/earlier-build.png --stores leasehold"),
-          of(
-              "saves",
-              "compare --saves --warm-up 35s --rounds 11 --chart bench/results/saves.png --rows leader-64,remote-64 --stores leasehold"),
           of("checkpoints", "faults restart"),
           new Part("jobs-2000", "jobs --jobs 2000 --period 5s --warm-up 8", 1),
           new Part(
               "jobs-10000",
               "jobs --jobs 10000 --period 15s --warm-up 3 --stores leasehold,db-scheduler",
               1),
-          of("round-trips", "round-trips"),
-          of("zones", "round-trips --settings zones"),
-          of(
-              "zones-hot",
-              "round-trips --settings zones --hot 90s --rounds 9 --rows acquire,follower-40,remote-64 --stores leasehold,zookeeper"),
           of("rollout", "faults rollout"),
           of("sick-instance", "faults sick --rounds 3"),
           new Part("http-two-connections", "http-fleet", 1),

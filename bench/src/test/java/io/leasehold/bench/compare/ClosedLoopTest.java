@@ -4,10 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -56,24 +53,10 @@ final class ClosedLoopTest {
     assertThat(loop.finish(Duration.ZERO).failures()).isEqualTo(1);
   }
 
-  @Test
-  void handOversAreChangesOfOwnerAcrossWorkers() {
-    assertThat(Tally.handOvers(List.of(grants(0, 1, 2, 3, 6), grants(1, 4, 5)))).isEqualTo(2);
-  }
-
-  private static Tally grants(int caller, long... times) {
-    return new Tally(
-        0,
-        0,
-        "",
-        ByteBuffer.allocate(0),
-        Arrays.stream(times).mapToObj(time -> new Tally.Grant(time, caller)).toList());
-  }
-
   private Tally run(boolean blocking, CompletionStage<Boolean> response)
       throws InterruptedException {
     if (blocking) {
-      loop.startBlocking(0, new Timed(now, response), false);
+      loop.startBlocking(0, new Timed(now, response));
     } else {
       loop.startAsync(0, new Timed(now, response));
     }

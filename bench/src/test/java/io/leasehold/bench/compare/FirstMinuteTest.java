@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** The callers and the table of the rows for new names and new clusters. */
+/** The caller and the table of the row for new clusters. */
 final class FirstMinuteTest {
 
   private static final long MILLI = 1_000_000;
@@ -20,13 +20,11 @@ final class FirstMinuteTest {
   private final List<String> calls = new ArrayList<>();
 
   @Test
-  void pacedCyclesStartOnTimeAndEachReleasesItsOwnNewName() {
-    long[] latencies =
-        new PacedCycles(now::get, now::addAndGet).run(new NewNames("n", Recorded::new), 50, 100, 3);
+  void pacedCyclesStartOnTimeAndReleaseAlsoAfterARejection() {
+    long[] latencies = new PacedCycles(now::get, now::addAndGet).run(new Recorded(), 50, 100, 3);
 
     assertThat(latencies).containsExactly(7, PacedCycles.FAILED, 7);
-    assertThat(calls)
-        .containsExactly("+n0 50", "-n0 57", "+n1 150", "-n1 157", "+n2 250", "-n2 257");
+    assertThat(calls).containsExactly("+50", "-57", "+150", "-157", "+250", "-257");
   }
 
   @Test
@@ -42,18 +40,14 @@ final class FirstMinuteTest {
             "| b | 900.0 | 0.50 | 40.0 | 0.25 | 4.0 | 0.50 | 40.0 | 0.25 | 0 |");
   }
 
-  /** An acquire takes 7 ns, and is rejected for the name n1. */
+  /** An acquire takes 7 ns, and the second is rejected. */
   private final class Recorded implements Contender {
-    private final String name;
-
-    Recorded(String name) {
-      this.name = name;
-    }
+    private int acquires;
 
     @Override
     public CompletionStage<Boolean> acquire() {
-      calls.add("+" + name + " " + now.getAndAdd(7));
-      return CompletableFuture.completedFuture(!name.equals("n1"));
+      calls.add("+" + now.getAndAdd(7));
+      return CompletableFuture.completedFuture(++acquires != 2);
     }
 
     @Override
@@ -63,7 +57,7 @@ final class FirstMinuteTest {
 
     @Override
     public CompletionStage<?> release() {
-      calls.add("-" + name + " " + now.get());
+      calls.add("-" + now.get());
       return CompletableFuture.completedFuture(true);
     }
   }

@@ -18,22 +18,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds and controls {@code delay-line.c}, which delays and drops packets without netem. It either
- * {@linkplain #startIn routes between network namespaces}, or {@linkplain #prefix runs a process
- * tree} and also delays its syncs. Needs a C compiler and {@code /dev/net/tun}. Not thread-safe.
+ * Builds and controls {@code delay-line.c}, which delays and drops packets between network
+ * namespaces without netem. Needs a C compiler and {@code /dev/net/tun}. Not thread-safe.
  */
 public final class DelayLine implements AutoCloseable {
 
   /** The network device that returns its packets after their delay. */
-  public static final String DEVICE = "delay0";
+  private static final String DEVICE = "delay0";
 
   private static final String SOURCE = "delay-line.c";
 
   // The layout of the program's struct control.
-  private static final int SYNC = 0;
-  private static final int SEED = 8;
-  private static final int COUNT = 16;
-  private static final int FIRST_ROUTE = 24;
+  private static final int SEED = 0;
+  private static final int COUNT = 8;
+  private static final int FIRST_ROUTE = 16;
   private static final int ROUTE_BYTES = 32;
   private static final int MAX_ROUTES = 1_024;
 
@@ -76,21 +74,6 @@ public final class DelayLine implements AutoCloseable {
     line.write(SEED, buffer(Long.BYTES).putLong(seed));
     line.write(COUNT, buffer(Long.BYTES).putLong(1));
     return line;
-  }
-
-  /** The delay line that another process compiled into this directory. */
-  public static DelayLine in(Path folder) {
-    return new DelayLine(folder);
-  }
-
-  /**
-   * Returns the words that run a command under the delay line, in a new network namespace.
-   *
-   * @throws IOException if the host does not allow that
-   */
-  public List<String> prefix() throws IOException {
-    Shell.run(program.toString(), control.toString(), "ip", "link", "show", DEVICE);
-    return List.of(program.toString(), control.toString());
   }
 
   /**
@@ -157,12 +140,6 @@ public final class DelayLine implements AutoCloseable {
             .putLong(link.jitter().toNanos() / 2)
             .putDouble(link.loss()));
     write(COUNT, buffer(Long.BYTES).putLong(routes.size() + 1));
-  }
-
-  /** Sets the delay of each packet that belongs to no {@link Link}, and of each sync. */
-  public void setDefaults(Duration packet, Duration sync) throws IOException {
-    write(FIRST_ROUTE, buffer(2 * Long.BYTES).putLong(0).putLong(packet.toNanos()));
-    write(SYNC, buffer(Long.BYTES).putLong(sync.toNanos()));
   }
 
   private static ByteBuffer buffer(int bytes) {

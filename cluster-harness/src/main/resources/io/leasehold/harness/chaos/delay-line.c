@@ -1,28 +1,18 @@
 /*
- * delay-line CONTROL [COMMAND...]
+ * delay-line CONTROL
  *
  * Creates the TUN device delay0, and returns each packet that is routed to it after a delay.
- *
- * Without a command, it stays in its network namespace, prints "ready", and runs until its standard
- * input is closed. With one, it runs the command in a new network namespace, and also delays each
- * fsync, fdatasync and msync of the command and its descendants (seccomp user notification).
- *
- * Both happen below libc, so Go and Java programs are affected alike. CONTROL holds a struct
- * control, and may be overwritten at any time. Needs Linux 5.5.
+ * Prints "ready", and runs until its standard input is closed. CONTROL holds a struct control, and
+ * may be overwritten at any time.
  */
 #define _GNU_SOURCE
 #include <err.h>
-#include <errno.h>
 #include <fcntl.h>
-#include <linux/filter.h>
 #include <linux/if_tun.h>
-#include <linux/seccomp.h>
 #include <net/if.h>
 #include <netinet/ip.h>
 #include <poll.h>
 #include <sched.h>
-#include <signal.h>
-#include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -30,24 +20,17 @@
 #include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
-#include <sys/syscall.h>
-#include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
-#ifndef SECCOMP_IOCTL_NOTIF_SET_FLAGS
-#define SECCOMP_IOCTL_NOTIF_SET_FLAGS SECCOMP_IOW(4, __u64)
-#define SECCOMP_USER_NOTIF_FD_SYNC_WAKE_UP 1UL
-#endif
-
 #define SECOND 1000000000LL
-#define CAPACITY 4096 /* Packets, and syncs. Further ones wait in the kernel. */
+#define CAPACITY 4096 /* Packets. Further ones wait in the kernel. */
 #define ROUTES 1024
 
 /* One direction between two IPv4 addresses. Times are in nanoseconds. */
 struct route { uint32_t from, to; int64_t delay, jitter; double loss; };
 /* The first route applies to the packets that match no other. DelayLine.java writes this layout. */
-struct control { int64_t sync, seed, count; struct route routes[ROUTES]; };
+struct control { int64_t seed, count; struct route routes[ROUTES]; };
 
 struct item { struct item *next; int64_t due; size_t size; char data[]; };
 /* An item never overtakes an earlier one, even if it is due first. */
@@ -99,16 +82,6 @@ static int route_of(const volatile struct control *control, const char *packet, 
   return 0;
 }
 
-/* Without CAP_SYS_ADMIN, a user namespace is needed to own the network namespace. */
-static void enter_namespace(void) {
-  if (unshare(CLONE_NEWNET) == 0) return;
-  uid_t user = geteuid();
-  check(unshare(CLONE_NEWUSER | CLONE_NEWNET), "create a network namespace");
-  int map = check(open("/proc/self/uid_map", O_WRONLY), "open uid_map");
-  check(dprintf(map, "0 %u 1", user), "write uid_map");
-  close(map);
-}
-
 static int open_tun(void) {
   struct ifreq request = {.ifr_name = "delay0", .ifr_flags = IFF_TUN | IFF_NO_PI};
   int tun = check(open("/dev/net/tun", O_RDWR | O_NONBLOCK | O_CLOEXEC), "open /dev/net/tun");
@@ -116,43 +89,16 @@ static int open_tun(void) {
   return tun;
 }
 
-/* Children inherit the filter. This process never syncs, so it cannot block on itself. */
-static int intercept_syncs(void) {
-  struct sock_filter filter[] = {
-      BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
-      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_fsync, 3, 0),
-      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_fdatasync, 2, 0),
-      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_msync, 1, 0),
-      BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
-      BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_USER_NOTIF),
-  };
-  struct sock_fprog program = {sizeof filter / sizeof *filter, filter};
-  check(prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0), "set no_new_privs");
-  int listener = check(
-      syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_NEW_LISTENER, &program),
-      "install a seccomp filter");
-  /* Optional: Linux 6.6 and later can switch to this process without waking another CPU. */
-  ioctl(listener, SECCOMP_IOCTL_NOTIF_SET_FLAGS, SECCOMP_USER_NOTIF_FD_SYNC_WAKE_UP);
-  return listener;
-}
-
-/* Returns when the descriptor "end" is readable. The listener is -1 if syncs are not delayed. */
-static void relay(const volatile struct control *control, int tun, int listener, int end) {
-  static struct queue packets[ROUTES], syncs;
+/* Returns when standard input is readable. */
+static void relay(const volatile struct control *control, int tun) {
+  static struct queue packets[ROUTES];
   static char packet[65536];
-  int held_packets = 0, held_syncs = 0;
+  int held_packets = 0;
   prctl(PR_SET_TIMERSLACK, 1);
   if (sched_setscheduler(0, SCHED_FIFO, &(struct sched_param){.sched_priority = 1}) < 0)
     warn("delays may grow under load without real-time priority");
   for (;;) {
-    for (; next_due(&syncs) <= now(); held_syncs--) {
-      struct item *item = pop(&syncs);
-      /* ENOENT means that the caller was interrupted or killed. */
-      if (ioctl(listener, SECCOMP_IOCTL_NOTIF_SEND, item->data) < 0 && errno != ENOENT)
-        err(1, "cannot resume a sync");
-      free(item);
-    }
-    int64_t due = next_due(&syncs), time = now();
+    int64_t due = INT64_MAX, time = now();
     for (struct queue *queue = packets; queue < packets + control->count; queue++) {
       for (; next_due(queue) <= time; held_packets--) {
         struct item *item = pop(queue);
@@ -166,10 +112,9 @@ static void relay(const volatile struct control *control, int tun, int listener,
     struct timespec timeout = {left / SECOND, left % SECOND};
     struct pollfd ready[] = {
         {.fd = held_packets < CAPACITY ? tun : -1, .events = POLLIN},
-        {.fd = held_syncs < CAPACITY ? listener : -1, .events = POLLIN},
-        {.fd = end, .events = POLLIN},
+        {.fd = STDIN_FILENO, .events = POLLIN},
     };
-    check(ppoll(ready, 3, due == INT64_MAX ? NULL : &timeout, NULL), "poll");
+    check(ppoll(ready, 2, due == INT64_MAX ? NULL : &timeout, NULL), "poll");
     ssize_t size = ready[0].revents & POLLIN ? read(tun, packet, sizeof packet) : 0;
     if (size > 0) {
       int index = route_of(control, packet, size);
@@ -180,40 +125,17 @@ static void relay(const volatile struct control *control, int tun, int listener,
         held_packets++;
       }
     }
-    struct seccomp_notif call = {0};
-    if ((ready[1].revents & POLLIN) && ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &call) == 0) {
-      struct seccomp_notif_resp resume = {.id = call.id, .flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE};
-      push(&syncs, control->sync, &resume, sizeof resume);
-      held_syncs++;
-    }
-    if (ready[2].revents) return;
+    if (ready[1].revents) return;
   }
 }
 
 int main(int argc, char **argv) {
-  if (argc < 2) errx(2, "usage: delay-line CONTROL [COMMAND...]");
+  if (argc != 2) errx(2, "usage: delay-line CONTROL");
   int file = check(open(argv[1], O_RDONLY | O_CLOEXEC), "open the control file");
   struct control *control = mmap(NULL, sizeof *control, PROT_READ, MAP_SHARED, file, 0);
   if (control == MAP_FAILED) err(1, "cannot map %s", argv[1]);
-  if (argc == 2) {
-    int tun = open_tun();
-    check(dprintf(STDOUT_FILENO, "ready\n"), "report the start");
-    relay(control, tun, -1, STDIN_FILENO);
-    return 0;
-  }
-  enter_namespace();
-  prctl(PR_SET_PDEATHSIG, SIGKILL);
   int tun = open_tun();
-  int listener = intercept_syncs();
-  pid_t child = check(fork(), "fork");
-  if (child == 0) {
-    prctl(PR_SET_PDEATHSIG, SIGKILL);
-    execvp(argv[2], argv + 2);
-    err(127, "cannot run %s", argv[2]);
-  }
-  /* After the fork, so that the command keeps the default timer slack and priority. */
-  relay(control, tun, listener, check(syscall(SYS_pidfd_open, child, 0), "watch the command"));
-  int status;
-  check(waitpid(child, &status, 0), "wait for the command");
-  return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+  check(dprintf(STDOUT_FILENO, "ready\n"), "report the start");
+  relay(control, tun);
+  return 0;
 }

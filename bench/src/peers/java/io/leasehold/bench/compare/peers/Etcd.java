@@ -2,13 +2,10 @@ package io.leasehold.bench.compare.peers;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
-import io.etcd.jetcd.ClientBuilder;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.watch.WatchEvent.EventType;
-import io.leasehold.bench.compare.Certificates;
 import io.leasehold.bench.compare.Contender;
 import io.leasehold.bench.compare.Endpoint;
-import io.leasehold.bench.compare.HttpCluster;
 import io.leasehold.bench.compare.MemberClient;
 import io.leasehold.bench.compare.Site;
 import io.leasehold.bench.features.Feature;
@@ -18,10 +15,8 @@ import io.leasehold.bench.peers.EtcdContender;
 import io.leasehold.bench.peers.EtcdLease;
 import io.leasehold.bench.peers.EtcdServers;
 import io.leasehold.bench.peers.PeerProcesses;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,8 +24,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import javax.net.ssl.SSLException;
 
 /** Three etcd servers, and jetcd clients that each connect to one of them. */
 public final class Etcd implements Peer {
@@ -40,16 +33,6 @@ public final class Etcd implements Peer {
   @Override
   public String name() {
     return "etcd";
-  }
-
-  @Override
-  public boolean hasClients() {
-    return true;
-  }
-
-  @Override
-  public Optional<HttpCluster> startHttp(Path directory, String build) {
-    return Optional.of(new EtcdHttp(directory));
   }
 
   @Override
@@ -82,21 +65,8 @@ public final class Etcd implements Peer {
 
   @Override
   public Endpoint open(Site site) {
-    EtcdServers servers =
-        site.tls()
-            ? EtcdServers.start(site.folder(), "https", node -> tlsFlags(site.certificates(), node))
-            : EtcdServers.start(site.folder());
-    return new Clients(site, servers.endpoints(), servers.processes());
-  }
-
-  private static List<String> tlsFlags(Certificates files, int node) {
-    return Stream.of(
-            "cert-file=" + files.certificate(node),
-            "key-file=" + files.key(node),
-            "trusted-ca-file=" + files.ca(),
-            "client-cert-auth")
-        .flatMap(flag -> Stream.of("--" + flag, "--peer-" + flag))
-        .toList();
+    EtcdServers servers = EtcdServers.start(site.folder());
+    return new Clients(servers.endpoints(), servers.processes());
   }
 
   private static <T> T await(CompletableFuture<T> response) {
@@ -112,11 +82,6 @@ public final class Etcd implements Peer {
     @Override
     public Contender contender(String name) {
       return new EtcdContender(client, name, "client", lease, () -> grant(client));
-    }
-
-    @Override
-    public void read(String name) {
-      var _ = await(client.getKVClient().get(key(name)));
     }
 
     @Override
@@ -155,16 +120,14 @@ public final class Etcd implements Peer {
   }
 
   private static final class Clients implements Endpoint {
-    private final Site site;
     private final List<URI> servers;
     private final PeerProcesses processes;
     private final Map<Integer, Session> sessions = new HashMap<>();
     private Optional<Integer> leader = Optional.empty();
     private long term;
 
-    Clients(Site site, List<URI> servers, PeerProcesses processes) {
+    Clients(List<URI> servers, PeerProcesses processes) {
       this.processes = processes;
-      this.site = site;
       this.servers = servers;
       IntStream.range(0, Site.NODES).forEach(this::session);
     }
@@ -214,20 +177,7 @@ public final class Etcd implements Peer {
 
     @Override
     public Session connect(int node) {
-      ClientBuilder builder = Client.builder().endpoints(servers.get(node));
-      if (site.tls()) {
-        Certificates files = site.certificates();
-        try {
-          builder
-              .authority("localhost")
-              .sslContext(tls ->
-                  tls.trustManager(files.ca().toFile())
-                      .keyManager(files.certificate(node).toFile(), files.key(node).toFile()));
-        } catch (SSLException e) {
-          throw new UncheckedIOException(e);
-        }
-      }
-      Client client = builder.build();
+      Client client = Client.builder().endpoints(servers.get(node)).build();
       return new Session(client, grant(client));
     }
   }

@@ -1,6 +1,5 @@
 package io.leasehold.bench.compare.peers;
 
-import io.leasehold.bench.compare.Certificates;
 import io.leasehold.bench.compare.Contender;
 import io.leasehold.bench.compare.Endpoint;
 import io.leasehold.bench.compare.Scenario;
@@ -10,22 +9,12 @@ import io.leasehold.bench.peers.JGroupsContender;
 import io.leasehold.bench.peers.JGroupsMember;
 import io.leasehold.harness.process.Patience;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLServerSocket;
-import javax.net.ssl.TrustManagerFactory;
-import org.jgroups.protocols.TCP;
-import org.jgroups.util.DefaultSocketFactory;
 
 /** Three embedded jgroups-raft members with synced logs. */
 public final class JGroupsRaft implements Store {
@@ -72,44 +61,15 @@ public final class JGroupsRaft implements Store {
       Patience.until(
           "the previous member", START_TIMEOUT, () -> Optional.of(previous).filter(Files::exists));
     }
+    // The other stores disable Nagle's algorithm by default.
     JGroupsMember member =
         JGroupsMember.start(
-            site.worker(), site.folder(), site.ports(), tcp -> configure(tcp, site));
+            site.worker(), site.folder(), site.ports(), tcp -> tcp.tcpNodelay(true));
     try {
       Files.createFile(site.folder().resolve("joined" + site.worker()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     return member;
-  }
-
-  private static void configure(TCP tcp, Site site) {
-    // The other stores disable Nagle's algorithm by default.
-    tcp.tcpNodelay(true);
-    if (site.tls()) {
-      DefaultSocketFactory sockets =
-          new DefaultSocketFactory(context(site.certificates(), site.worker()));
-      sockets.setServerSocketConfigurator(
-          socket -> ((SSLServerSocket) socket).setNeedClientAuth(true));
-      tcp.setSocketFactory(sockets);
-    }
-  }
-
-  private static SSLContext context(Certificates files, int node) {
-    char[] password = Certificates.PASSWORD.toCharArray();
-    try (InputStream ca = Files.newInputStream(files.ca())) {
-      KeyStore store = KeyStore.getInstance(files.keyStore(node).toFile(), password);
-      store.setCertificateEntry(
-          "ca", CertificateFactory.getInstance("X.509").generateCertificate(ca));
-      KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
-      keys.init(store, password);
-      TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-      trust.init(store);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
-      return context;
-    } catch (IOException | GeneralSecurityException e) {
-      throw new IllegalStateException("cannot load the certificates in " + files.folder(), e);
-    }
   }
 }

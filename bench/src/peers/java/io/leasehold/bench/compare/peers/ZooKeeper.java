@@ -1,6 +1,5 @@
 package io.leasehold.bench.compare.peers;
 
-import io.leasehold.bench.compare.Certificates;
 import io.leasehold.bench.compare.Contender;
 import io.leasehold.bench.compare.Endpoint;
 import io.leasehold.bench.compare.MemberClient;
@@ -16,7 +15,6 @@ import io.leasehold.bench.peers.ZooKeeperServers;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,16 +47,6 @@ public final class ZooKeeper implements Peer {
   }
 
   @Override
-  public boolean hasClients() {
-    return true;
-  }
-
-  @Override
-  public boolean hasRecipes() {
-    return true;
-  }
-
-  @Override
   public boolean offers(Feature feature, Via via) {
     return switch (feature) {
       case LOCKS, QUEUE, SEMAPHORE, READ_WRITE, WATCHES, BESIDE_WATCHES, LISTING ->
@@ -70,44 +58,11 @@ public final class ZooKeeper implements Peer {
 
   @Override
   public Endpoint open(Site site) {
-    // TLS needs the Netty transport, and one busy client is twice as fast on it as on the default.
+    // One busy client is twice as fast on the Netty transport as on the default.
     System.setProperty("zookeeper.clientCnxnSocket", "org.apache.zookeeper.ClientCnxnSocketNetty");
-    if (site.tls()) {
-      System.setProperty("zookeeper.client.secure", "true");
-      keyStores(site, 0).forEach((key, value) -> System.setProperty("zookeeper.ssl." + key, value));
-    }
     ZooKeeperServers servers =
-        ZooKeeperServers.start(
-            site.folder(),
-            node -> site.tls() ? tlsSettings(site, node) : List.of(NETTY, "maxClientCnxns=0"));
+        ZooKeeperServers.start(site.folder(), _ -> List.of(NETTY, "maxClientCnxns=0"));
     return new Clients(List.of(servers.connectString().split(",")), servers.processes());
-  }
-
-  private static List<String> tlsSettings(Site site, int node) {
-    // Port unification lets the status command use plaintext; the clients use TLS.
-    List<String> lines =
-        new ArrayList<>(
-            List.of(
-                "sslQuorum=true",
-                "authProvider.x509=org.apache.zookeeper.server.auth.X509AuthenticationProvider",
-                "client.portUnification=true",
-                NETTY));
-    for (String prefix : List.of("ssl.", "ssl.quorum.")) {
-      keyStores(site, node).forEach((key, value) -> lines.add(prefix + key + "=" + value));
-    }
-    return lines;
-  }
-
-  private static Map<String, String> keyStores(Site site, int node) {
-    return Map.of(
-        "keyStore.location",
-        site.certificates().keyStore(node).toString(),
-        "keyStore.password",
-        Certificates.PASSWORD,
-        "trustStore.location",
-        site.certificates().ca().toString(),
-        "trustStore.type",
-        "PEM");
   }
 
   private record Session(CuratorFramework client) implements MemberClient {
@@ -115,12 +70,6 @@ public final class ZooKeeper implements Peer {
     @Override
     public Contender contender(String lease) {
       return new ZooKeeperContender(client, lease, "client");
-    }
-
-    /** The server responds from its own copy, so this is not linearizable. */
-    @Override
-    public void read(String lease) throws Exception {
-      var _ = client.checkExists().forPath("/" + lease);
     }
 
     /** Reads only the names. */
