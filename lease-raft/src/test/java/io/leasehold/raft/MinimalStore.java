@@ -9,16 +9,10 @@ import io.leasehold.store.protocol.LeaseStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The base of test stores, which have no network ports or certificates, and combine no batches. */
 public interface MinimalStore extends LeaseStore {
-
-  @Override
-  default CompletionStage<Void> awaitGate() {
-    return CompletableFuture.completedFuture(null);
-  }
 
   @Override
   default CompletionStage<BatchReply> proposeCombined(Batch batch, int attempt, Duration maxDelay) {

@@ -8,11 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.store.StoreCluster.Client;
-import io.leasehold.store.config.StoreConfig;
-import io.leasehold.store.core.Command;
+import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.member.StoreNode;
 import io.leasehold.store.member.connections.CallerGuard;
-import io.leasehold.store.member.connections.MemberFailures;
+import io.leasehold.store.member.membership.MemberWatch;
+import io.leasehold.store.protocol.Release;
+import io.leasehold.testing.RecordedLog;
 import io.leasehold.testing.ZipFixtures;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,77 +53,46 @@ final class GateIT {
   }
 
   @Test
-  void memberOfRelease15KeepsTheGateClosedWithoutAWarningUntilItIsRemoved() throws Exception {
-    try (Release15Member n3 = startN3();
-        StoreCluster cluster = startOnOldData()) {
-      assertClosed(cluster);
-      awaitUntil(() -> cluster.leader().failureTolerance() == 1);
-      assertThat(cluster.leader().status().warning()).isEmpty();
-      assertThat(cluster.leader().status().memberWarnings()).isEmpty();
-      assertThat(n3.newestFormat()).isBetween(1, 2);
-      assertThat(n3.rejections()).isZero();
-
-      get(cluster.leader().removeMember("n3"), LIMIT);
-
-      awaitUntil(() -> isOpen(cluster.follower()));
-      assertThat(n3.newestFormat()).isLessThan(3);
-    }
-  }
-
-  @Test
-  void memberThatIsDownKeepsTheGateClosed() throws Exception {
+  void majorityOpensTheGateBeforeItsFirstBatch() throws Exception {
     try (StoreCluster cluster = startOnOldData()) {
-      assertClosed(cluster);
+      for (StoreNode node : cluster.nodes()) {
+        assertThat(isOpenAfterBarrier(node)).isTrue();
+        assertThat(directoryFormat(node.node())).isEqualTo(3);
+      }
     }
   }
 
   @Test
-  void memberThatIsRolledBackAfterItsReportGetsNothingOfFormat3FromAnyLeader() throws Exception {
-    try (Release15Member n3 = startN3();
+  void memberThatNamesItselfTheLeaderAcceptsABatch() throws Exception {
+    try (StoreCluster cluster = startOnOldData()) {
+      StoreNode leader = cluster.leader();
+
+      long index = get(leader.propose(Placeholders.PROBE, 0), LIMIT).index();
+
+      assertThat(get(leader.readAt(index), LIMIT).findCheckpoint("any").isGateOpen()).isTrue();
+    }
+  }
+
+  @Test
+  void memberOfRelease15AcceptsNoAppendOfAnyLeaderAndTheLogNamesTheRemedy() throws Exception {
+    try (RecordedLog log = RecordedLog.of(MemberWatch.class);
+        Release15Member n3 = startN3();
         StoreCluster cluster = startOnOldData()) {
       new Client(11).open(cluster.leader(), TTL);
-      awaitUntil(() -> n3.newestFormat() > 0);
+      awaitUntil(() -> n3.rejections() > 0);
 
-      n3.report(3);
-      awaitUntil(() -> isOpen(cluster.follower()) && n3.rejections() > 0);
-      n3.report(2);
       StoreNode next = cluster.follower();
       awaitUntil(() -> get(next.transferLeadership(next.node()), LIMIT));
+      int rejectedBefore = n3.rejections();
+      awaitUntil(() -> n3.rejections() > rejectedBefore);
 
+      assertThat(n3.acceptedAppends()).isZero();
       awaitAsserted(() ->
-          assertThat(next.status().memberWarnings())
-              .containsEntry("n3", MemberFailures.BEFORE_GATE));
-      assertThat(n3.newestFormat()).isLessThan(3);
+          assertThat(log.warningsWith("node " + next.node() + ": n3 "))
+              .anyMatch(line -> line.contains(Release.COLD_UPGRADE)));
       assertThat(next.failureTolerance()).isLessThan(1);
-      assertThat(List.of(directoryFormat("n1"), directoryFormat("n2"))).containsOnly(3);
       assertThatThrownBy(() -> callAsRelease15(cluster.member("n1")))
-          .hasMessageContaining(MemberFailures.BEFORE_GATE);
-    }
-  }
-
-  @Test
-  void nodeOfRelease15CannotBeAddedAfterTheGate() throws Exception {
-    StoreConfig config = StoreConfig.of("fixture", "n1", members.subList(0, 1), root);
-    try (Release15Member _ = startN3();
-        StoreNode n1 = SingleNodes.start(config)) {
-      assertThat(isOpenAfterBarrier(n1)).isTrue();
-
-      assertThatThrownBy(() -> get(n1.addMember(members.get(2)), LIMIT))
-          .hasMessageContaining("n3 cannot be added, because it " + MemberFailures.BEFORE_GATE);
-      assertThat(n1.status().members()).hasSize(1);
-    }
-  }
-
-  private void assertClosed(StoreCluster cluster) throws Exception {
-    for (StoreNode node : cluster.nodes()) {
-      assertThat(isOpenAfterBarrier(node)).isFalse();
-      Client client = new Client(11 + cluster.nodes().indexOf(node));
-      client.open(node, TTL);
-      var save = client.batch(new Command.SaveCheckpoint("any", 1, "text", false));
-      awaitAsserted(() ->
-          assertThatThrownBy(() -> get(node.propose(save, 0), LIMIT))
-              .hasMessageContaining("checkpoints need all members on release 16"));
-      assertThat(directoryFormat(node.node())).isEqualTo(2);
+          .hasMessageContaining(Release.COLD_UPGRADE);
     }
   }
 
@@ -163,10 +133,6 @@ final class GateIT {
         .mapToInt(line -> Integer.parseInt(line.substring("format=".length())))
         .findFirst()
         .orElseThrow();
-  }
-
-  private static boolean isOpen(StoreNode node) throws Exception {
-    return get(node.readAt(0), LIMIT).findCheckpoint("any").isGateOpen();
   }
 
   private static boolean isOpenAfterBarrier(StoreNode node) throws Exception {

@@ -5,7 +5,6 @@ import static io.leasehold.store.StoreCluster.LIMIT;
 import static io.leasehold.store.StoreCluster.acquire;
 import static io.leasehold.store.StoreCluster.get;
 import static io.leasehold.testing.Waits.awaitAsserted;
-import static io.leasehold.testing.Waits.awaitUntil;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -110,7 +109,6 @@ final class OldFolderIT {
     try (StoreNode node =
         StoreNode.start(StoreConfig.of("first", "n1", alone, scratch.resolve("n1")))) {
       HOLDER.open(node, TTL);
-      get(node.awaitGate(), LIMIT);
       save(node, "restored", 1);
       get(node.backupConfirmed(first), LIMIT);
     }
@@ -218,9 +216,9 @@ final class OldFolderIT {
       // The older directories contain node.formats, which this release ignores.
       assertHoldsTheValues(n1, new Client(11));
       assertHoldsTheValues(n2, new Client(12));
-      assertThat(StoreCluster.checkpoints(n1).isGateOpen()).isFalse();
+      assertThat(StoreCluster.checkpoints(n1).isGateOpen()).isTrue();
+      assertThat(StoreCluster.checkpoints(n2).isGateOpen()).isTrue();
       get(n1.removeMember("n3"), LIMIT);
-      awaitUntil(() -> StoreCluster.checkpoints(n2).isGateOpen());
 
       awaitAsserted(() -> {
         TableDigest first = get(n1.digestAt(n2.status().appliedIndex()), LIMIT);

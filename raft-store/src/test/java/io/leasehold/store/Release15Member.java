@@ -2,7 +2,6 @@ package io.leasehold.store;
 
 import io.leasehold.store.member.peers.PeerInfoService;
 import io.leasehold.store.protocol.proto.IntroductionProto;
-import io.leasehold.store.protocol.proto.LogEntryProto;
 import io.leasehold.store.protocol.proto.RunProto;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -11,7 +10,6 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
-import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.Status;
@@ -21,15 +19,14 @@ import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 
 /**
  * Imitates a follower of release 15: it describes itself, rejects appends for any other peer id and
- * acknowledges the rest. {@code bench upgrade} runs the real one.
+ * acknowledges the rest.
  */
 final class Release15Member implements AutoCloseable {
 
   private final String peer;
   private final Server server;
-  private final AtomicInteger newestFormat = new AtomicInteger();
+  private final AtomicInteger acceptedAppends = new AtomicInteger();
   private final AtomicInteger rejections = new AtomicInteger();
-  private volatile int reportedFormat = 2;
 
   Release15Member(Member member, String peer, String group) throws IOException {
     this.peer = peer;
@@ -42,7 +39,7 @@ final class Release15Member implements AutoCloseable {
                       IntroductionProto.newBuilder()
                           .setPeer(peer)
                           .setGroup(group)
-                          .setEntryFormat(reportedFormat)
+                          .setEntryFormat(2)
                           .setChangedAt(-1)
                           .setAppliedIndex(Long.MAX_VALUE)
                           .setRun(RunProto.getDefaultInstance())
@@ -64,14 +61,8 @@ final class Release15Member implements AutoCloseable {
             .start();
   }
 
-  /** Reporting 3 imitates a member that is rolled back right after each report. */
-  void report(int format) {
-    reportedFormat = format;
-  }
-
-  /** Returns the newest format among the accepted entries, or 0. */
-  int newestFormat() {
-    return newestFormat.get();
+  int acceptedAppends() {
+    return acceptedAppends.get();
   }
 
   int rejections() {
@@ -98,16 +89,8 @@ final class Release15Member implements AutoCloseable {
         replies.onError(Status.INTERNAL.asException());
         return;
       }
-      long last = request.getPreviousLog().getIndex();
-      for (var entry : request.getEntriesList()) {
-        last = entry.getIndex();
-        try {
-          var data = entry.getStateMachineLogEntry().getLogData();
-          newestFormat.accumulateAndGet(LogEntryProto.parseFrom(data).getFormat(), Math::max);
-        } catch (InvalidProtocolBufferException e) {
-          throw new AssertionError(e);
-        }
-      }
+      acceptedAppends.incrementAndGet();
+      long last = request.getPreviousLog().getIndex() + request.getEntriesCount();
       boolean heartbeat = request.getEntriesCount() == 0;
       replies.onNext(
           AppendEntriesReplyProto.newBuilder()

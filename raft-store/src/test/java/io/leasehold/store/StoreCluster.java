@@ -240,10 +240,9 @@ final class StoreCluster implements AutoCloseable {
     }
   }
 
-  /** Reads the checkpoints as a client does: after a commit, and after the gate if it opens. */
+  /** Reads the checkpoints as a client does: after a commit. */
   static CheckpointPage checkpoints(StoreNode node) throws ExecutionException, TimeoutException {
     LeaseStore.Reading table = get(node.readAt(propose(node, Placeholders.PROBE).index()), LIMIT);
-    get(node.awaitGate(), LIMIT);
     return table.checkpoints(List.of(""), "", 100);
   }
 

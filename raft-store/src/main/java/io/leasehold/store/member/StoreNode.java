@@ -155,11 +155,6 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
   }
 
   @Override
-  public CompletionStage<Void> awaitGate() {
-    return replica.awaitGate();
-  }
-
-  @Override
   public StoreStatus status() {
     return replica.status();
   }

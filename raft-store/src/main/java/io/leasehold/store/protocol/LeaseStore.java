@@ -70,15 +70,6 @@ public interface LeaseStore {
    */
   CompletionStage<Reading> readAt(long index);
 
-  /**
-   * Waits for the gate if it is about to open, so that a read of checkpoints finds it closed only
-   * while a member runs an earlier release or does not respond.
-   *
-   * @return completes once this replica's gate is open, or such a member is found; fails with
-   *     {@link ProposeException} if neither happens within the read timeout
-   */
-  CompletionStage<Void> awaitGate();
-
   /** Returns this replica's view of itself and the cluster. */
   StoreStatus status();
 

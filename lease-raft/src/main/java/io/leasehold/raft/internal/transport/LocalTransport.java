@@ -161,17 +161,12 @@ public record LocalTransport(LeaseStore store, ClientRuntime runtime, Duration r
 
     @Override
     public CompletionStage<CheckpointPage> findCheckpoint(String name) {
-      return readAfterGate(() -> table.findCheckpoint(name));
+      return read(readTimeout, () -> table.findCheckpoint(name));
     }
 
     @Override
     public CompletionStage<CheckpointPage> checkpoints(String prefix, String after, int limit) {
-      return readAfterGate(() -> table.checkpoints(List.of(prefix), after, limit));
-    }
-
-    private CompletionStage<CheckpointPage> readAfterGate(Supplier<CheckpointPage> query) {
-      return within(readTimeout.multipliedBy(2), store.awaitGate().toCompletableFuture())
-          .thenCompose(_ -> read(readTimeout, query));
+      return read(readTimeout, () -> table.checkpoints(List.of(prefix), after, limit));
     }
 
     /** A query that times out in the queue is skipped. */

@@ -6,6 +6,7 @@ import io.leasehold.store.PeerRefusal;
 import io.leasehold.store.config.StoreConfig;
 import io.leasehold.store.member.storage.PeerIdentity;
 import io.leasehold.store.protocol.AdminProtocol;
+import io.leasehold.store.protocol.Release;
 import io.leasehold.store.tls.NodeNames;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
@@ -113,8 +114,6 @@ public final class CallerGuard implements ServerInterceptor {
 
     /** Reports a Raft request that was addressed to another peer id. */
     void misdirected(PeerIdentity from, PeerIdentity to);
-
-    boolean isGateOpen();
 
     /** Prepares the data directory for format 3, and returns whether that has succeeded. */
     boolean passGate();
@@ -237,11 +236,11 @@ public final class CallerGuard implements ServerInterceptor {
     String called = method.getFullMethodName();
     if ((called.equals(PROPOSE) || OF_MEMBERS.contains(called))
         && headers.containsKey(FROM)
-        && !headers.containsKey(FORMAT)
-        && group.isGateOpen()) {
+        && !headers.containsKey(FORMAT)) {
       return refused(
           PeerRefusal.NOT_OFFERED,
-          Quoted.text(PeerIdentity.nameOf(caller(headers))) + " " + MemberFailures.BEFORE_GATE);
+          "the release of %s is too old for this member: %s"
+              .formatted(Quoted.text(PeerIdentity.nameOf(caller(headers))), Release.COLD_UPGRADE));
     }
     if (called.equals(PROPOSE)) {
       return certified.isEmpty() || certified.get().stream().anyMatch(group::has)

@@ -9,10 +9,6 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 /** Turns a failed request to another member into a cause and a remedy. */
 public final class MemberFailures {
 
-  /** Follows the name of a node that cannot read format 3, in a cluster whose gate is open. */
-  public static final String BEFORE_GATE =
-      "runs a release that cannot read this cluster's data: upgrade it to release 16 or later";
-
   private static final String CHECK_PORT = "check that its address names its Raft port";
   private static final String CHECK_PORT_AND_TLS =
       CHECK_PORT + ", and that both nodes use TLS or neither";

@@ -3,7 +3,6 @@ package io.leasehold.store.member.membership;
 import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.store.Member;
 import io.leasehold.store.config.StoreConfig;
-import io.leasehold.store.member.connections.MemberFailures;
 import io.leasehold.store.member.connections.MemberFailures.OutdatedMemberException;
 import io.leasehold.store.member.patches.HostResolverProvider;
 import io.leasehold.store.member.peers.Delay;
@@ -97,9 +96,6 @@ public final class JoinCheck {
       String who = other.isNear(own) ? other.name() : "in another cluster";
       return reject(
           "the node at %s is %s, not %s: correct the address".formatted(member.address(), who, id));
-    }
-    if (membership.isOutdated(answer)) {
-      return reject("%s cannot be added, because it %s".formatted(id, MemberFailures.BEFORE_GATE));
     }
     if (answer.group().isEmpty()) {
       return retry(

@@ -1,7 +1,10 @@
 package io.leasehold.store.member.membership;
 
+import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.internal.text.DurationText;
+import io.leasehold.store.logging.QueuedLogger;
 import io.leasehold.store.member.connections.MemberFailures;
+import io.leasehold.store.member.connections.MemberFailures.OutdatedMemberException;
 import io.leasehold.store.member.peers.LeaderView;
 import io.leasehold.store.member.peers.PauseDetector;
 import io.leasehold.store.member.peers.PeerInfo;
@@ -17,7 +20,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -57,11 +59,13 @@ public final class MemberWatch {
    */
   private static final Duration PEER_SYNC_MAX = Duration.ofMillis(500);
 
+  private static final QueuedLogger LOG = QueuedLogger.of(MemberWatch.class);
+
+  private final String node;
   private final PauseDetector pauses;
   private final Ticker ticker;
   private final Function<String, RaftPeerId> peers;
   private final BiFunction<String, PeerInfo, String> otherDirectory;
-  private final Predicate<PeerInfo> outdated;
   private final Map<String, LastResponse> lastResponses = new ConcurrentHashMap<>();
   private final DelayedIndex overdue = new DelayedIndex(LAG_MAX);
   private volatile Local local = new Local(-1, false, Optional.empty());
@@ -111,15 +115,14 @@ public final class MemberWatch {
   /**
    * @param peers maps member names to peer ids
    * @param otherDirectory gives the warning for a member that responds with another peer id
-   * @param outdated whether the open gate excludes a process
    */
   MemberWatch(
+      String node,
       PauseDetector pauses,
       Ticker ticker,
       Function<String, RaftPeerId> peers,
-      BiFunction<String, PeerInfo, String> otherDirectory,
-      Predicate<PeerInfo> outdated) {
-    this.outdated = outdated;
+      BiFunction<String, PeerInfo, String> otherDirectory) {
+    this.node = node;
     this.pauses = pauses;
     this.ticker = ticker;
     this.peers = peers;
@@ -204,7 +207,16 @@ public final class MemberWatch {
 
   public void unanswered(String member, Throwable failure) {
     Optional<String> obstacle = MemberFailures.explain(failure);
-    lastResponses.computeIfPresent(member, (_, last) -> last.failed(obstacle));
+    boolean outdated = Futures.unwrap(failure) instanceof OutdatedMemberException;
+    lastResponses.computeIfPresent(
+        member,
+        (_, last) -> {
+          if (outdated && !obstacle.equals(last.obstacle())) {
+            LOG.warn(
+                "node {}: {} cannot take part, because {}", node, member, obstacle.orElseThrow());
+          }
+          return last.failed(obstacle);
+        });
   }
 
   private Optional<String> wrong(String member, PeerInfo answer, RaftGroupId group) {
@@ -212,8 +224,6 @@ public final class MemberWatch {
     if (its.isPresent() && !its.get().equals(group)) {
       return Optional.of(
           "belongs to another cluster: start it with this cluster's data directory and members, unless its replacement has begun (docs/operations.md, Preventing a second cluster)");
-    } else if (outdated.test(answer)) {
-      return Optional.of(MemberFailures.BEFORE_GATE);
     } else if (!answer.peer().equals(peers.apply(member))) {
       return Optional.of(otherDirectory.apply(member, answer));
     } else if (its.isEmpty()) {

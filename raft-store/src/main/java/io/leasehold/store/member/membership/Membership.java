@@ -30,7 +30,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
@@ -60,7 +59,6 @@ public final class Membership implements AutoCloseable {
   private final PeerDiscovery search;
   private final BackgroundTasks background;
   private final MemberWatch watch;
-  private final BooleanSupplier gateOpen;
   private final ReplacementLimit replacementLimit;
   private final KnownMembers known;
   private final MembershipWarnings warnings;
@@ -117,13 +115,11 @@ public final class Membership implements AutoCloseable {
       Timer timer,
       InstantSource wallClock,
       Supplier<ReplicaCondition> condition,
-      BooleanSupplier gateOpen,
       Listener listener) {
     this.config = config;
     this.directory = directory;
     this.local = local;
     this.roster = roster;
-    this.gateOpen = gateOpen;
     this.listener = listener;
     this.replacementLimit =
         new ReplacementLimit(ticker, name -> roster.configured(name).isPresent());
@@ -134,7 +130,7 @@ public final class Membership implements AutoCloseable {
     this.warnings =
         new MembershipWarnings(config, identity, roster, known, lostData, advice, wallClock);
     this.watch =
-        new MemberWatch(pauses, ticker, roster::peer, warnings::otherDirectory, this::isOutdated);
+        new MemberWatch(config.nodeId(), pauses, ticker, roster::peer, warnings::otherDirectory);
     this.callers = new Callers(identity.peer(), ticker);
     this.background = new BackgroundTasks("leasehold-" + config.nodeId() + "-members", timer);
     this.search =
@@ -216,11 +212,6 @@ public final class Membership implements AutoCloseable {
   /** Whether a member has shut down gracefully, and is expected back. */
   public boolean isRestarting(String member) {
     return stops.isRestarting(roster.peer(member));
-  }
-
-  /** Whether the open gate excludes a process. */
-  boolean isOutdated(PeerInfo process) {
-    return gateOpen.getAsBoolean() && !process.readsNewestFormat();
   }
 
   RaftGroupId groupId() {

@@ -8,7 +8,6 @@ import io.leasehold.store.member.peers.ReplicaCondition;
 import io.leasehold.store.member.peers.Roster;
 import io.leasehold.store.member.peers.Routes;
 import io.leasehold.store.member.storage.NodeIdentity;
-import io.leasehold.store.protocol.codec.EntryCodec;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
 import java.util.Optional;
@@ -61,8 +60,7 @@ record SelfReport(
             runId,
             Duration.ofNanos(ticker.nanos() - startNanos),
             group.isPresent() ? flushedIndex.getAsLong() : -1,
-            linger.work(),
-            EntryCodec.FORMAT));
+            linger.work()));
   }
 
   Optional<String> clientAddress() {

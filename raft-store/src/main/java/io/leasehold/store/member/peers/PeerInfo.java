@@ -1,7 +1,6 @@
 package io.leasehold.store.member.peers;
 
 import io.leasehold.store.Member;
-import io.leasehold.store.protocol.codec.EntryCodec;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Map;
@@ -43,14 +42,8 @@ public record PeerInfo(
    *
    * @param id chosen at random at the start
    * @param flushedIndex the last entry that the node's log has on disk
-   * @param entryFormat the newest format of log entries that the process reads
    */
-  public record Run(long id, Duration uptime, long flushedIndex, WorkState work, int entryFormat) {}
-
-  /** Whether this node's process can be a member once the gate is open. */
-  public boolean readsNewestFormat() {
-    return run.entryFormat() >= EntryCodec.FORMAT;
-  }
+  public record Run(long id, Duration uptime, long flushedIndex, WorkState work) {}
 
   public Optional<RaftGroupId> groupId() {
     return group.map(RaftGroup::getGroupId);

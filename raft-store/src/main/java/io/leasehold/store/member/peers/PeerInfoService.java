@@ -9,6 +9,7 @@ import io.leasehold.store.member.connections.CallerGuard;
 import io.leasehold.store.member.connections.MemberFailures;
 import io.leasehold.store.member.storage.PeerIdentity;
 import io.leasehold.store.protocol.Release;
+import io.leasehold.store.protocol.codec.EntryCodec;
 import io.leasehold.store.protocol.proto.ConnectionsProto;
 import io.leasehold.store.protocol.proto.IntroductionProto;
 import io.leasehold.store.protocol.proto.IntroductionQuestionProto;
@@ -218,7 +219,7 @@ public final class PeerInfoService {
     IntroductionProto.Builder proto =
         IntroductionProto.newBuilder()
             .setPeer(peerInfo.peer().toString())
-            .setEntryFormat(peerInfo.run().entryFormat())
+            .setEntryFormat(EntryCodec.FORMAT)
             .setListener(peerInfo.listener())
             .setRefusesBootstrap(!peerInfo.mayBootstrap())
             .setNewcomer(peerInfo.newcomer())
@@ -276,7 +277,7 @@ public final class PeerInfoService {
         .build();
   }
 
-  private static PeerInfo.Run run(RunProto proto, int entryFormat) {
+  private static PeerInfo.Run run(RunProto proto) {
     return new PeerInfo.Run(
         proto.getId(),
         Duration.ofMillis(proto.getUptimeMillis()),
@@ -284,8 +285,7 @@ public final class PeerInfoService {
         new WorkState(
             proto.getStopping(),
             Duration.ofMillis(
-                Math.clamp(proto.getWorkNeedsMillis(), 0, LeaseLimits.TTL_MAX.toMillis()))),
-        entryFormat);
+                Math.clamp(proto.getWorkNeedsMillis(), 0, LeaseLimits.TTL_MAX.toMillis()))));
   }
 
   private static ConnectionsProto proto(Map<Member, InetAddress> connected) {
@@ -339,15 +339,9 @@ public final class PeerInfoService {
     return info;
   }
 
-  /**
-   * Whether a node runs release 14 or earlier. Release 14 is recognized only once it has a group,
-   * by the members whose formats it omits.
-   */
+  /** Whether a node runs release 15 or earlier. */
   private static boolean isOutdated(IntroductionProto node) {
-    return !node.hasRun()
-        || (node.getEntryFormat() < 3
-            && !node.getMembersList().stream()
-                .allMatch(member -> node.containsMemberFormats(member.getPeer())));
+    return node.getEntryFormat() < 3;
   }
 
   private static PeerInfo peerInfo(IntroductionProto proto) {
@@ -368,7 +362,7 @@ public final class PeerInfoService {
         proto.getProposal(),
         condition(proto),
         connected(proto.getConnections()),
-        run(proto.getRun(), proto.getEntryFormat()));
+        run(proto.getRun()));
   }
 
   private static ReplicaCondition condition(IntroductionProto proto) {

@@ -11,7 +11,7 @@ import java.time.Duration;
  */
 public record WorkState(boolean stopping, Duration needs) {
 
-  /** No work and no stop, which is also how a member of release 15 appears. */
+  /** No work and no stop. */
   public static final WorkState IDLE = new WorkState(false, Duration.ZERO);
 
   /** Stopping, with no work left. */

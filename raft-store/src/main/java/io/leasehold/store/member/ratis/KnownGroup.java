@@ -50,11 +50,6 @@ public record KnownGroup(
   }
 
   @Override
-  public boolean isGateOpen() {
-    return stateMachine.isGateOpen();
-  }
-
-  @Override
   public boolean passGate() {
     return stateMachine.passGate();
   }

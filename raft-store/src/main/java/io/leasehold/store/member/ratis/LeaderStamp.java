@@ -37,7 +37,7 @@ public record LeaderStamp(
     long configuredFloor,
     Supplier<StoreState> applied) {
 
-  /** The first entry of format 3. */
+  /** The first entry of format 3, and the only one that a leader accepts at a closed gate. */
   public static final Batch OPEN_GATE = Batch.ofStore(List.of(new Command.OpenGate()));
 
   /** A log entry in encoded and decoded form. */
@@ -53,19 +53,17 @@ public record LeaderStamp(
   Draft on(Message proposal) {
     ByteString bytes = proposal.getContent();
     StampedBatch stamped = new StampedBatch(stamp(), contents(proposal, bytes));
-    int format = entries.format(stamped.batches());
-    if (format >= EntryCodec.FORMAT && !allowsNewestFormat(stamped.batches())) {
-      throw new RefusedBatchException(
-          "checkpoints need all members on release 16: try again after the upgrade");
+    if (!applied.get().memory().isGateOpen() && !opensGate(stamped.batches())) {
+      throw new RefusedBatchException("it is not ready yet: try again shortly");
     }
+    int format = entries.format(stamped.batches());
     ByteString header =
         UnsafeByteOperations.unsafeWrap(entries.header(stamped.stamp(), format, bytes.size()));
     return new Draft(header.concat(bytes), stamped);
   }
 
-  private boolean allowsNewestFormat(List<Batch> contents) {
-    return applied.get().memory().isGateOpen()
-        || (contents.equals(List.of(OPEN_GATE)) && directory.identity().isPastGate());
+  private boolean opensGate(List<Batch> contents) {
+    return contents.equals(List.of(OPEN_GATE)) && directory.identity().isPastGate();
   }
 
   private List<Batch> contents(Message proposal, ByteString bytes) {

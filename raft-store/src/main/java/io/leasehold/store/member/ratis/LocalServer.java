@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
@@ -63,6 +64,7 @@ public final class LocalServer
 
   private final Function<String, RaftPeerId> peers;
   private final ProposalThread proposals;
+  private final BooleanSupplier gateOpen;
   private final LastLogEntry lastEntry = new LastLogEntry();
   private final RoleThreads roleThreads = new RoleThreads(this);
   private volatile RaftServer.@Nullable Division division;
@@ -73,7 +75,9 @@ public final class LocalServer
   /**
    * @param peers maps member names to peer ids
    */
-  public LocalServer(Function<String, RaftPeerId> peers, ProposalThread proposals) {
+  public LocalServer(
+      Function<String, RaftPeerId> peers, ProposalThread proposals, BooleanSupplier gateOpen) {
+    this.gateOpen = gateOpen;
     this.proposals = proposals;
     this.peers = peers;
   }
@@ -132,6 +136,11 @@ public final class LocalServer
   @Override
   public boolean isReady() {
     return isBound() && info().isLeaderReady();
+  }
+
+  @Override
+  public boolean acceptsBatches() {
+    return isReady() && gateOpen.getAsBoolean();
   }
 
   @Override

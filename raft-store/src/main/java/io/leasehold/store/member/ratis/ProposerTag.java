@@ -5,7 +5,7 @@ import org.apache.ratis.protocol.ClientId;
 
 /**
  * The first half of a proposal's client id, which tells the leader the member that sent it. It is
- * only a hint: two names may have the same tag, and that of release 15 is random.
+ * only a hint: two names may have the same tag.
  */
 public record ProposerTag(long bits) {
 

@@ -24,8 +24,8 @@ public record ReportedRole(Role role, Optional<String> leader, long term) {
 
     Optional<String> leader();
 
-    /** Whether this node is the leader and has applied an entry of its term. */
-    boolean isReady();
+    /** Whether this node is the leader, and has applied an entry of its term and the gate's. */
+    boolean acceptsBatches();
 
     /** Empty unless this node is the leader. */
     Optional<LeaderView> lead();
@@ -44,7 +44,7 @@ public record ReportedRole(Role role, Optional<String> leader, long term) {
       return new ReportedRole(role, leader.filter(id -> !id.equals(node)), server.term());
     }
     boolean confirmed =
-        server.isReady()
+        server.acceptsBatches()
             && server
                 .lead()
                 .filter(lead -> lead.silenceOfMajority().compareTo(silenceMax) <= 0)

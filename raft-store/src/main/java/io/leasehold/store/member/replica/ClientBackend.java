@@ -47,11 +47,6 @@ record ClientBackend(
   }
 
   @Override
-  public CompletionStage<Void> awaitGate() {
-    return store.awaitGate();
-  }
-
-  @Override
   public Subscription watch(LeaseStore.Watcher watcher) {
     return store.watch(watcher);
   }

@@ -86,7 +86,7 @@ final class Operations implements MembershipChange.Leading {
   private CompletableFuture<Boolean> confirmed(String member, long untilNanos) {
     CompletableFuture<Boolean> ready =
         member.equals(config.nodeId())
-            ? CompletableFuture.completedFuture(local.isReady())
+            ? CompletableFuture.completedFuture(local.acceptsBatches())
             : proposer.ask(member).handle((_, failure) -> failure == null);
     Timer.Cancellable limit = timer.schedule(ANSWER_LIMIT, () -> ready.complete(false));
     return ready.thenCompose(done -> {

@@ -374,13 +374,6 @@ public final class Replica implements LeaseStore, AutoCloseable {
   }
 
   @Override
-  public CompletionStage<Void> awaitGate() {
-    return parts.stateMachine.isGateOpen()
-        ? CompletableFuture.completedFuture(null)
-        : serving(parts.gate::await);
-  }
-
-  @Override
   public CompletionStage<TableDigest> digestAt(long index) {
     return callOnPlatform(() -> parts.reads.digestAt(index));
   }
@@ -432,7 +425,6 @@ public final class Replica implements LeaseStore, AutoCloseable {
         try {
           shutdown.close();
         } finally {
-          parts.gate.close();
           administration.close();
         }
       }

@@ -119,7 +119,6 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
     accounts.applied(outcome.events());
     watchers.applied(index, outcome.events());
     reads.applied(index);
-    gate.applied();
     if (appenders.hasFollowers()) {
       switch (CommitUrgency.of(outcome, node)) {
         case NOW ->
@@ -169,9 +168,12 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
     timer.execute(gate::tick);
   }
 
-  /** The next leader may not know this member's token floor, so it must be in the log early. */
+  /**
+   * The next leader may not know this member's token floor, so it must be in the log early. At a
+   * closed gate, the gate's entry carries it.
+   */
   private void commitTokenFloor() {
-    if (stateMachine.stamp().hasPendingFloor()) {
+    if (stateMachine.isGateOpen() && stateMachine.stamp().hasPendingFloor()) {
       var _ = proposer.proposeHere(Batch.ofStore(List.of())); // The next leader retries.
     }
   }
@@ -181,7 +183,7 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
     expiry.follow();
   }
 
-  /** This node announces its own leadership only once it is ready, in {@link #leads}. */
+  /** This node announces its own leadership only once it accepts batches. */
   @Override
   public void leaderChanged(Optional<String> current) {
     if (!current.equals(Optional.of(node))) {

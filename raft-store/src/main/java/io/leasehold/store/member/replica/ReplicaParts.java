@@ -51,6 +51,7 @@ import io.leasehold.store.member.port.admission.Overload;
 import io.leasehold.store.member.ratis.FormatTags;
 import io.leasehold.store.member.ratis.ForwardedProposals;
 import io.leasehold.store.member.ratis.KnownGroup;
+import io.leasehold.store.member.ratis.LeaderStamp;
 import io.leasehold.store.member.ratis.LeaseStateMachine;
 import io.leasehold.store.member.ratis.LocalServer;
 import io.leasehold.store.member.ratis.ProposalThread;
@@ -121,7 +122,6 @@ final class ReplicaParts {
   final Membership membership;
   final WatchHub watchers;
   final ReplicaReads reads;
-  final GateOpener gate;
   private final LogAppenders appenders;
   final LeaseStateMachine stateMachine;
   final Proposer proposer;
@@ -197,7 +197,7 @@ final class ReplicaParts {
     this.roster = new Roster(config, self, directory.identity()::addressOf, connect);
     opened.push(roster::close);
     this.successors = new Successors(roster, timer);
-    this.local = new LocalServer(roster::peer, proposals);
+    this.local = new LocalServer(roster::peer, proposals, this::isGateOpen);
     directory.logEvents().useTerm(local::term);
     this.ratisThreads = new RatisThreads(local);
     PauseDetector pauses = new PauseDetector(config.nodeId(), ticker);
@@ -215,7 +215,6 @@ final class ReplicaParts {
             timer,
             wallClock,
             this::condition,
-            this::isGateOpen,
             new MemberEvents());
     Limits limits = Limits.DEFAULT;
     BatchCodec batches = new BatchCodec(limits);
@@ -297,7 +296,7 @@ final class ReplicaParts {
             timers,
             () -> quorumSyncTime,
             peer -> routes.target(Member.at(PeerIdentity.nameOf(peer.getId()), peer.getAddress())),
-            new FormatTags(directory.identity()::isPastGate, stateMachine::isGateOpen),
+            new FormatTags(),
             supervisor::abort);
     ElectionTrigger elections = new ElectionTrigger(local, roster::peer, timers);
     DiskChecks diskChecks =
@@ -357,13 +356,12 @@ final class ReplicaParts {
     Watchdog watchdog = new Watchdog(config, local, roster, membership, pauses, ticker);
     String node = config.nodeId();
     LeaderAnnouncer leader = new LeaderAnnouncer(node, report::leader, this::leaderChanged);
-    this.gate =
+    GateOpener gate =
         new GateOpener(
-            config,
-            new GateCluster(local, roster, stateMachine, proposer, appenders),
-            ticker,
-            timer,
-            disk);
+            () -> local.isReady() && !isGateOpen(),
+            stateMachine::passGate,
+            disk,
+            () -> proposer.proposeHere(LeaderStamp.OPEN_GATE).thenRun(leader::refresh));
     this.events =
         new ReplicaEvents(
             node,

@@ -30,7 +30,7 @@ import org.apache.ratis.server.RaftConfiguration;
  */
 public final class NodeIdentity {
 
-  /** Has the same keys as {@link IdentityFile#FORMAT}, and lets release 15 start. */
+  /** That of an old directory until the gate. It has the keys of {@link IdentityFile#FORMAT}. */
   private static final int FORMAT_BEFORE_GATE = 2;
 
   public static final String FILE = Layout.IDENTITY_FILE;
@@ -47,7 +47,7 @@ public final class NodeIdentity {
   private volatile SavedMembers members = SavedMembers.NONE;
   private volatile ClusterOrigin origin = ClusterOrigin.NOTHING;
   private boolean joined;
-  private volatile int format = FORMAT_BEFORE_GATE;
+  private volatile int format = FORMAT;
 
   private NodeIdentity(Path root, StoreConfig config) {
     this.root = root;
@@ -122,7 +122,7 @@ public final class NodeIdentity {
 
   /**
    * Makes release 15 reject this directory permanently. Must precede the first log entry or table
-   * of format 3. Only the first call waits for the disk.
+   * of format 3. Only the first call for a directory of an earlier format waits for the disk.
    */
   public void passGate() throws IOException {
     if (!isPastGate()) {
@@ -254,7 +254,7 @@ public final class NodeIdentity {
 
   private synchronized void check(IdentityFile file) throws IOException {
     file.checkOwner(config);
-    format = Math.max(format, file.format());
+    format = Math.max(FORMAT_BEFORE_GATE, file.format());
     origin = file.origin();
     joined = file.joined();
     if (file.isOfNames()) {

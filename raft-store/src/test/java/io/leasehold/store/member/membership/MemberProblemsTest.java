@@ -26,11 +26,7 @@ final class MemberProblemsTest {
   private final VirtualTime time = new VirtualTime();
   private final MemberWatch watch =
       new MemberWatch(
-          new PauseDetector("n1", time),
-          time,
-          RaftPeerId::valueOf,
-          (_, _) -> "was wiped",
-          _ -> false);
+          "n1", new PauseDetector("n1", time), time, RaftPeerId::valueOf, (_, _) -> "was wiped");
   private boolean knowsLeader = true;
 
   private String peer = "n2";

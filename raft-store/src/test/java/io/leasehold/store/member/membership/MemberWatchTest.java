@@ -2,10 +2,13 @@ package io.leasehold.store.member.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leasehold.store.member.connections.MemberFailures.OutdatedMemberException;
 import io.leasehold.store.member.peers.LeaderView;
 import io.leasehold.store.member.peers.PauseDetector;
 import io.leasehold.store.member.peers.PeerInfo;
 import io.leasehold.store.member.peers.PeerInfos;
+import io.leasehold.store.protocol.Release;
+import io.leasehold.testing.RecordedLog;
 import io.leasehold.time.VirtualTime;
 import java.io.IOException;
 import java.security.cert.CertificateException;
@@ -13,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletionException;
 import javax.net.ssl.SSLException;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -29,8 +33,7 @@ final class MemberWatchTest {
   private final VirtualTime time = new VirtualTime();
   private final PauseDetector pauses = new PauseDetector("n1", time);
   private final MemberWatch watch =
-      new MemberWatch(
-          pauses, time, RaftPeerId::valueOf, MemberWatchTest::otherDirectory, _ -> false);
+      new MemberWatch("n1", pauses, time, RaftPeerId::valueOf, MemberWatchTest::otherDirectory);
 
   private static PeerInfo peerInfo(String peer, Optional<RaftGroupId> group) {
     return PeerInfos.of(
@@ -152,10 +155,23 @@ final class MemberWatchTest {
   }
 
   @Test
+  void outdatedMemberIsLoggedOnceWithTheRemedy() {
+    try (RecordedLog log = RecordedLog.of(MemberWatch.class)) {
+      for (int i = 0; i < 3; i++) {
+        watch.asked(List.of("n2", "n3"));
+        watch.unanswered("n2", new IOException("down"));
+        watch.unanswered("n3", new CompletionException(new OutdatedMemberException()));
+      }
+
+      assertThat(log.onlyMessage()).contains("n3 cannot take part", Release.COLD_UPGRADE);
+    }
+  }
+
+  @Test
   void warningEndsAsSoonAsTheMemberIsReplaced() {
     RaftPeerId[] member = {RaftPeerId.valueOf("n3")};
     MemberWatch replacing =
-        new MemberWatch(pauses, time, _ -> member[0], MemberWatchTest::otherDirectory, _ -> false);
+        new MemberWatch("n1", pauses, time, _ -> member[0], MemberWatchTest::otherDirectory);
     replacing.asked(List.of("n3"));
     replacing.answered("n3", peerInfo("n3-new", Optional.empty()), GROUP);
     assertThat(replacing.warnings(Optional.empty(), 0)).containsOnlyKeys("n3");

@@ -16,7 +16,6 @@ import io.leasehold.store.member.storage.PeerIdentity;
 import io.leasehold.store.protocol.Release;
 import io.leasehold.store.protocol.proto.IntroductionProto;
 import io.leasehold.store.protocol.proto.IntroductionQuestionProto;
-import io.leasehold.store.protocol.proto.MemberProto;
 import io.leasehold.store.protocol.proto.RunProto;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -59,13 +58,14 @@ final class OutdatedMemberIT {
     return StoreNode.start(StoreConfig.of("shop", "n1", listed, root));
   }
 
-  /** An empty n2 that is willing to bootstrap, and reports no run. */
-  private IntroductionProto withoutRun() {
+  /** An empty n2 of release 15 that is willing to bootstrap. */
+  private IntroductionProto release15() {
     StoreConfig config = StoreConfig.of("shop", "n2", members, root);
     return IntroductionProto.newBuilder()
         .setPeer(PeerIdentity.create(config, "", new UUID(1, 1)).peer().toString())
         .setEntryFormat(2)
         .setChangedAt(-1)
+        .setRun(RunProto.getDefaultInstance())
         .build();
   }
 
@@ -75,7 +75,7 @@ final class OutdatedMemberIT {
       service.addMethod(
           PeerInfoService.INTRODUCE,
           ServerCalls.asyncUnaryCall((_, response) -> {
-            response.onNext(withoutRun());
+            response.onNext(release15());
             response.onCompleted();
           }));
     }
@@ -118,7 +118,7 @@ final class OutdatedMemberIT {
   void neitherNodeBootstrapsAfterAnOutdatedQuestion(boolean heedsBootstrap) {
     IntroductionQuestionProto question =
         heedsBootstrap
-            ? ANONYMOUS.toBuilder().setCaller(withoutRun()).build()
+            ? ANONYMOUS.toBuilder().setCaller(release15()).build()
             : IntroductionQuestionProto.getDefaultInstance();
     try (StoreNode n1 = startN1(members)) {
       assertThatThrownBy(() -> askN1(question)).hasMessageContaining(Release.COLD_UPGRADE);
@@ -127,19 +127,13 @@ final class OutdatedMemberIT {
   }
 
   @Test
-  void memberOfRelease14IsRejectedAndOneOfRelease15IsNot() {
-    String peer = withoutRun().getPeer();
-    IntroductionProto release14 =
-        withoutRun().toBuilder()
-            .setRun(RunProto.getDefaultInstance())
-            .setGroup(new UUID(2, 2).toString())
-            .addMembers(MemberProto.newBuilder().setPeer(peer).setAddress(members.get(1).address()))
-            .build();
-    IntroductionProto release15 = release14.toBuilder().putMemberFormats(peer, 2).build();
+  void memberOfRelease15IsRejectedAndOneOfRelease16IsNot() {
+    IntroductionProto release16 = release15().toBuilder().setEntryFormat(3).build();
     try (StoreNode _ = startN1(members.subList(0, 1))) {
-      assertThatThrownBy(() -> askN1(ANONYMOUS.toBuilder().setCaller(release14).build()))
+      assertThatThrownBy(() -> askN1(ANONYMOUS.toBuilder().setCaller(release15()).build()))
           .hasMessageContaining(Release.COLD_UPGRADE);
-      assertThat(askN1(ANONYMOUS.toBuilder().setCaller(release15).build()).hasRun()).isTrue();
+      assertThat(askN1(ANONYMOUS.toBuilder().setCaller(release16).build()).getEntryFormat())
+          .isEqualTo(3);
     }
   }
 

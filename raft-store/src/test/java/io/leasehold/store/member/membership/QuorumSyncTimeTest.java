@@ -28,11 +28,7 @@ final class QuorumSyncTimeTest {
   private final VirtualTime time = new VirtualTime();
   private final MemberWatch watch =
       new MemberWatch(
-          new PauseDetector("n1", time),
-          time,
-          RaftPeerId::valueOf,
-          (_, _) -> "was wiped",
-          _ -> false);
+          "n1", new PauseDetector("n1", time), time, RaftPeerId::valueOf, (_, _) -> "was wiped");
 
   @ParameterizedTest(name = "{0}")
   @CsvSource(

@@ -45,6 +45,6 @@ final class FakeProcess {
             false,
             Optional.empty()),
         Map.of(),
-        new PeerInfo.Run(run, uptime, index, WorkState.IDLE, 3));
+        new PeerInfo.Run(run, uptime, index, WorkState.IDLE));
   }
 }

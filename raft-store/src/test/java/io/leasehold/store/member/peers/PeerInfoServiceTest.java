@@ -48,8 +48,7 @@ final class PeerInfoServiceTest {
             true,
             Optional.of(new LeaderWait(4, Duration.ofMillis(1_600), 2, true))),
         Map.of(new Member("n2", "host", 1), InetAddress.getLoopbackAddress()),
-        new PeerInfo.Run(
-            5, Duration.ofSeconds(3), 8, new WorkState(true, Duration.ofSeconds(15)), 3));
+        new PeerInfo.Run(5, Duration.ofSeconds(3), 8, new WorkState(true, Duration.ofSeconds(15))));
   }
 
   private PeerInfo ask(PeerInfo node, PeerQuestion question) throws IOException {

@@ -10,27 +10,12 @@ import org.apache.ratis.protocol.RaftPeerId;
 public final class PeerInfos {
 
   public static final ReplicaCondition CAUGHT_UP = condition(Long.MAX_VALUE, Optional.empty());
-  public static final PeerInfo.Run RUN = new PeerInfo.Run(1, Duration.ZERO, -1, WorkState.IDLE, 3);
+  public static final PeerInfo.Run RUN = new PeerInfo.Run(1, Duration.ZERO, -1, WorkState.IDLE);
 
   private PeerInfos() {}
 
-  /** Describes a node by the newest entry format that it reads. */
-  public static PeerInfo reading(RaftPeerId peer, int format) {
-    var run = new PeerInfo.Run(1, Duration.ZERO, -1, WorkState.IDLE, format);
-    return of(peer, false, -1, Optional.empty(), run);
-  }
-
   public static PeerInfo of(
       RaftPeerId peer, boolean listener, long changedAt, Optional<RaftGroup> group) {
-    return of(peer, listener, changedAt, group, RUN);
-  }
-
-  private static PeerInfo of(
-      RaftPeerId peer,
-      boolean listener,
-      long changedAt,
-      Optional<RaftGroup> group,
-      PeerInfo.Run run) {
     return new PeerInfo(
         peer,
         listener,
@@ -43,7 +28,7 @@ public final class PeerInfos {
         "",
         CAUGHT_UP,
         Map.of(),
-        run);
+        RUN);
   }
 
   public static PeerInfo proposing(PeerInfo node, String proposal) {

@@ -18,6 +18,7 @@ import io.leasehold.store.core.Command;
 import io.leasehold.store.core.EntryOutcome;
 import io.leasehold.store.core.LeaseMachine;
 import io.leasehold.store.core.Limits;
+import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.core.Reply;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.store.member.storage.DataDirectory;
@@ -223,15 +224,15 @@ final class LeaseStateMachineTest {
 
   @Test
   void localProposalGetsItsRepliesDirectlyInsteadOfThroughTheRetryCache() {
-    leadership.ready = true;
+    leadWithOpenGate();
     ProposedMessage proposal =
         new ProposedMessage(List.of(open()), ByteString.copyFrom(batches.encode(open())));
     TransactionContext started = machine.startTransaction(request(proposal));
-    var _ = started.initLogEntry(TERM, 1);
+    var _ = started.initLogEntry(TERM, 2);
     assertThat(proposal.replies()).isEmpty();
 
     assertThat(machine.applyTransaction(started).join()).isEqualTo(Message.EMPTY);
-    assertThat(proposal.replies()).hasSize(1).isEqualTo(listener.replies);
+    assertThat(proposal.replies()).containsExactly(listener.replies.getLast());
   }
 
   @Test
@@ -380,36 +381,36 @@ final class LeaseStateMachineTest {
 
   @Test
   void leaderAppliesTheSameStampedBatchThatItLogs() {
-    leadership.ready = true;
-    apply(1, open());
+    leadWithOpenGate();
+    apply(2, open());
     time.advance(Duration.ofMillis(7));
 
-    TransactionContext started = machine.startTransaction(request(acquire(2, "printer")));
-    LogEntryProto entry = started.initLogEntry(TERM, 2);
+    TransactionContext started = machine.startTransaction(request(acquire(3, "printer")));
+    LogEntryProto entry = started.initLogEntry(TERM, 3);
     Message response = machine.applyTransaction(started).join();
 
     assertThat(reply(response).replies()).containsExactly(new Reply.Granted(TOKEN_BASE + 1));
     StateMachineLogEntryProto logged = entry.getStateMachineLogEntry();
-    assertThat(new EntryCodec(batches).decode(2, logged.getLogData().asReadOnlyByteBuffer()))
+    assertThat(new EntryCodec(batches).decode(3, logged.getLogData().asReadOnlyByteBuffer()))
         .isEqualTo(started.getStateMachineContext());
   }
 
   @Test
   void leaderStampsATokenFloorOnlyUntilOneIsApplied() {
-    leadership.ready = true;
-    apply(1, open());
-    propose(2, acquire(2, "printer"));
+    leadWithOpenGate();
+    apply(2, open());
+    propose(3, acquire(3, "printer"));
 
-    BatchReply second = propose(3, acquire(3, "scanner"));
+    BatchReply second = propose(4, acquire(4, "scanner"));
 
     assertThat(second.replies()).containsExactly(new Reply.Granted(TOKEN_BASE + 2));
-    assertThat(stampOf(machine.startTransaction(request(acquire(4, "plotter")))).tokenFloor())
+    assertThat(stampOf(machine.startTransaction(request(acquire(5, "plotter")))).tokenFloor())
         .isZero();
   }
 
   @Test
   void abandonSessionIsAccepted() {
-    leadership.ready = true;
+    leadWithOpenGate();
     Batch abandon = Batch.of(new SessionId(1, 1), 2, List.of(new Command.AbandonSession()));
 
     assertThat(machine.startTransaction(request(abandon)).getException()).isNull();
@@ -417,7 +418,7 @@ final class LeaseStateMachineTest {
 
   @Test
   void combinedEntryIsAccepted() {
-    leadership.ready = true;
+    leadWithOpenGate();
     Batch other = Batch.of(new SessionId(77, 77), 2, List.of());
     ByteString combined =
         CombinedCodec.join(
@@ -430,6 +431,36 @@ final class LeaseStateMachineTest {
   }
 
   @Test
+  void leaderAcceptsNoBatchBeforeItHasAppliedTheGatesEntry() {
+    leadership.ready = true;
+    TransactionContext gate = startLocally(LeaderStamp.OPEN_GATE);
+    var _ = gate.initLogEntry(TERM, 1);
+    List<Batch> others = List.of(open(), Placeholders.PROBE, Batch.ofStore(List.of()));
+    assertThat(others)
+        .allSatisfy(each ->
+            assertThat(startLocally(each).getException()).hasMessageContaining("not ready yet"));
+
+    machine.applyTransaction(gate).join();
+
+    assertThat(others).allSatisfy(each -> assertThat(startLocally(each).getException()).isNull());
+  }
+
+  @Test
+  void leaderWithAnOldDirectoryOpensTheGateOnlyAfterRaisingItsFormat() throws IOException {
+    Path identity = root.resolve("n1/node.properties");
+    Files.writeString(identity, Files.readString(identity).replace("format=3", "format=2"));
+    restart();
+    leadership.ready = true;
+    assertThat(startLocally(LeaderStamp.OPEN_GATE).getException())
+        .hasMessageContaining("not ready yet");
+
+    assertThat(machine.passGate()).isTrue();
+
+    assertThat(identity).content().contains("format=3");
+    assertThat(startLocally(LeaderStamp.OPEN_GATE).getException()).isNull();
+  }
+
+  @Test
   void nonLeaderRejectsProposals() {
     TransactionContext refused = machine.startTransaction(request(open()));
 
@@ -438,7 +469,7 @@ final class LeaseStateMachineTest {
 
   @Test
   void leaderRejectsMalformedOversizedAndSessionlessBatches() {
-    leadership.ready = true;
+    leadWithOpenGate();
     ByteString noise = ByteString.copyFrom("noise", StandardCharsets.UTF_8);
     ByteString large = ByteString.copyFrom(new byte[BatchCodec.BYTES_MAX + 1]);
     ByteString stores =
@@ -457,7 +488,7 @@ final class LeaseStateMachineTest {
 
   @Test
   void localProposalIsMarkedAsPossiblyLoggedBeforeTheAppend() {
-    leadership.ready = true;
+    leadWithOpenGate();
     ProposedMessage message =
         new ProposedMessage(List.of(open()), ByteString.copyFrom(batches.encode(open())));
     TransactionContext started = machine.startTransaction(request(message));
@@ -948,10 +979,23 @@ final class LeaseStateMachineTest {
         A, sequence, List.of(new Command.Acquire(name, "a", TTL, sequence, false, false)));
   }
 
+  /** Takes index 1. */
+  private void leadWithOpenGate() {
+    apply(1, LeaderStamp.OPEN_GATE);
+    leadership.ready = true;
+  }
+
+  private TransactionContext startLocally(Batch batch) {
+    return machine.startTransaction(
+        request(new ProposedMessage(List.of(batch), ByteString.copyFrom(batches.encode(batch)))));
+  }
+
   /** Applies a batch as a follower does, from its encoded bytes. */
   private Message apply(long index, Batch batch) {
     byte[] bytes = batches.encode(batch);
-    byte[] header = new EntryCodec(batches).header(new Stamp(index, TERM, 0), 1, bytes.length);
+    byte[] header =
+        new EntryCodec(batches)
+            .header(new Stamp(index, TERM, 0), batches.format(batch), bytes.length);
     return apply(index, ByteString.copyFrom(header).concat(ByteString.copyFrom(bytes)));
   }
 

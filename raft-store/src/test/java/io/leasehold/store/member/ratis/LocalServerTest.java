@@ -27,7 +27,8 @@ final class LocalServerTest {
             });
     RaftServer.Division division = proxy(RaftServer.Division.class, (_, _, _) -> closed);
     LocalServer server =
-        new LocalServer(RaftPeerId::valueOf, new ProposalThread("n1", () -> 0, _ -> {}));
+        new LocalServer(
+            RaftPeerId::valueOf, new ProposalThread("n1", () -> 0, _ -> {}), () -> true);
     server.bind(proxy(RaftServer.class, (_, _, _) -> division), RaftGroupId.randomId());
 
     assertThat(

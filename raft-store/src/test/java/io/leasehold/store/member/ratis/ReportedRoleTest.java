@@ -73,7 +73,7 @@ final class ReportedRoleTest {
     }
 
     @Override
-    public boolean isReady() {
+    public boolean acceptsBatches() {
       return ready;
     }
 

@@ -7,7 +7,6 @@ import io.leasehold.store.member.patches.RatisInternals;
 import io.leasehold.store.member.patches.files.UnreadableLog;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -92,11 +91,6 @@ public final class LogAppenders {
   public void addTo(RaftProperties properties, Parameters parameters) {
     RaftConfigKeys.Rpc.setType(properties, new Rpc());
     parameters.put(KEY, this, LogAppenders.class);
-  }
-
-  /** Returns the peers that have an appender, including one that is being added. */
-  public List<RaftPeerId> followers() {
-    return appenders.stream().map(Appender::getFollowerId).toList();
   }
 
   /** Whether an appender for this peer is running. */

@@ -11,7 +11,6 @@ import io.leasehold.store.protocol.SessionRange;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The replica behind a client port. Thread-safe. */
@@ -25,11 +24,6 @@ public interface Backend {
   CompletionStage<BatchReply> propose(Batch batch, Duration maxDelay);
 
   CompletionStage<LeaseStore.Reading> readAt(long index);
-
-  /** See {@link LeaseStore#awaitGate}. */
-  default CompletionStage<Void> awaitGate() {
-    return CompletableFuture.completedFuture(null);
-  }
 
   Subscription watch(LeaseStore.Watcher watcher);
 

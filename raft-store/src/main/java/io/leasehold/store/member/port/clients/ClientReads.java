@@ -95,10 +95,6 @@ final class ClientReads {
     var _ =
         port.backend()
             .readAt(index)
-            .thenCompose(table ->
-                read.hasFindCheckpoint() || read.hasCheckpointPage()
-                    ? port.backend().awaitGate().thenApply(_ -> table)
-                    : CompletableFuture.completedFuture(table))
             .whenCompleteAsync(
                 (table, failure) -> {
                   if (failure != null) {

@@ -209,13 +209,7 @@ public final class BackupFile {
           copy.table().markRestored();
           long lastToken = Math.max(manifest.tokenFloor(), copy.lastToken());
           Duration longestTtl = longestTtl(manifest, copy.longestTtl());
-          target.commit(
-              copy.table().state(),
-              manifest.name(),
-              lastToken,
-              age,
-              wait.orElse(longestTtl),
-              wallClock);
+          target.commit(manifest.name(), lastToken, age, wait.orElse(longestTtl), wallClock);
           return new Restored(manifest.contents(), longestTtl);
         }
       }

@@ -79,12 +79,7 @@ public final class Recovery {
       Duration age = Duration.between(old.since(), wallClock.instant());
       long tokenFloor =
           target.commit(
-              table.state(),
-              originName(table),
-              lastToken,
-              age,
-              wait.orElse(replay.longestTtl()),
-              wallClock);
+              originName(table), lastToken, age, wait.orElse(replay.longestTtl()), wallClock);
       return new RecoveryReport(
           old.cluster(),
           table.appliedIndex(),

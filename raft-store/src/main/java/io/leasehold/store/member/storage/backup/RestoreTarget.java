@@ -2,7 +2,6 @@ package io.leasehold.store.member.storage.backup;
 
 import io.leasehold.LeaseLimits;
 import io.leasehold.store.config.StoreConfig;
-import io.leasehold.store.core.StoreState;
 import io.leasehold.store.member.storage.ClusterOrigin;
 import io.leasehold.store.member.storage.DataDirectory;
 import io.leasehold.store.member.storage.FolderLock;
@@ -30,17 +29,10 @@ final class RestoreTarget implements AutoCloseable {
   /**
    * Writes the identity file, without which no node starts on this directory.
    *
-   * @param state that of the restored table
    * @param wait see {@link ClusterOrigin#holderWait}
    * @return the token floor; see {@link TokenBase#above}
    */
-  long commit(
-      StoreState state,
-      String originName,
-      long lastToken,
-      Duration age,
-      Duration wait,
-      Clock wallClock)
+  long commit(String originName, long lastToken, Duration age, Duration wait, Clock wallClock)
       throws IOException {
     long tokenFloor = TokenBase.above(lastToken, age, wallClock);
     if (tokenFloor < 0 || tokenFloor > NodeIdentity.TOKEN_FLOOR_MAX) {
@@ -52,9 +44,6 @@ final class RestoreTarget implements AutoCloseable {
     directory.begin(
         new ClusterOrigin(
             originName, tokenFloor, wallClock.instant().getEpochSecond(), lastToken, wait));
-    if (state.memory().isGateOpen()) {
-      directory.identity().passGate();
-    }
     committed = true;
     return tokenFloor;
   }
