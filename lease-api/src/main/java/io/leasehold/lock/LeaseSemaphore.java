@@ -66,7 +66,7 @@ import java.util.stream.IntStream;
  *       TTL. After such a timeout, that provider's callers list first.
  *   <li>A remote client's member reports each waiter's turn. Any other provider with a waiter near
  *       the front receives about four events for each of the semaphore's grants, and a distant
- *       waiter usually reads all tickets twice. So does a client whose member is of release 15.
+ *       waiter usually reads all tickets twice.
  *   <li>If the name has over 495 bytes, a ticket's random id is so short that two waiters can
  *       choose the same one. The second then gets a later place in the queue.
  *   <li>A waiter whose watch stalls, as on a member with a stalled disk, keeps its place until its

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * One ticket's wait in a {@link TicketQueue}. Thread-safe.
  *
  * <p>A remote client's member {@linkplain RemoteQueues reports the turn}. The rest of this class
- * serves all other providers, and the clients of release 15's members.
+ * serves all other providers.
  *
  * <p>A waiter first <em>follows</em> the whole queue through its provider's {@link QueueWatch}. If
  * all did so until their turn, the events would grow with the square of the waiting providers. A

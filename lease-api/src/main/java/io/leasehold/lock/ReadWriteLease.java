@@ -55,12 +55,12 @@ import java.util.random.RandomGenerator;
  * waits, callers first queue with a ticket, {@code <name>/writer#<id>}, which only decides the
  * order.
  *
- * <p>A remote client's member reports each waiter's turn, unless it is of release 15. For any other
- * provider with a waiter near the front, each ticket causes two events, and a distant waiter
- * watches only the last earlier ticket that conflicts with its own. A waiter whose watch stalls, as
- * on a member with a stalled disk, keeps its place until its wait ends, and so delays others like a
- * holder. So does a waiter whose requests time out, or a writer that cannot list the readers, for
- * up to five attempts at a request.
+ * <p>A remote client's member reports each waiter's turn. For any other provider with a waiter near
+ * the front, each ticket causes two events, and a distant waiter watches only the last earlier
+ * ticket that conflicts with its own. A waiter whose watch stalls, as on a member with a stalled
+ * disk, keeps its place until its wait ends, and so delays others like a holder. So does a waiter
+ * whose requests time out, or a writer that cannot list the readers, for up to five attempts at a
+ * request.
  *
  * <p>A waiter keeps its ticket if a request fails after more than a second, and makes up to five
  * attempts within its wait. In an outage, a call can therefore take five request timeouts to fail.

@@ -21,6 +21,10 @@ final class BusyMembersTest {
   private final FakeMembers members = new FakeMembers();
   private final VirtualTime time = members.time;
 
+  BusyMembersTest() {
+    members.hasRoomForStandbys = false;
+  }
+
   private Lease held(RemoteLeases client, String name) {
     return members.held(client, name, TTL);
   }

@@ -20,8 +20,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A read that is sent before its barrier has committed stays linearizable. */
 final class EarlyReadTest {
@@ -31,8 +29,7 @@ final class EarlyReadTest {
 
   private final FakeMembers members = new FakeMembers();
 
-  private RemoteLeases connect(String member, boolean readsAfterProposals) {
-    members.readsAfterProposals = readsAfterProposals;
+  private RemoteLeases connect(String member) {
     RemoteLeases client =
         members.connect(RemoteLeasesConfig.of("shop", member + ":1").withoutDiscovery());
     members.time.advance(MOMENT);
@@ -43,20 +40,19 @@ final class EarlyReadTest {
     return members.requests.stream().map(Request::getRead).filter(Read::hasFind).toList();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void onlyAMemberThatCanWaitGetsTheQueryEarly(boolean canWait) {
-    RemoteLeases client = connect("n1", canWait);
+  @Test
+  void queryIsSentRightBehindItsBarrier() {
+    RemoteLeases client = connect("n1");
 
     assertThat(members.result(client.inspector().find(PRINTER))).isEmpty();
 
-    assertThat(queries()).map(Read::getAfterProposal).containsExactly(canWait);
+    assertThat(queries()).map(Read::getAfterProposal).containsExactly(true);
   }
 
   @Test
   void responseFromBeforeTheBarrierIsDiscarded() {
-    RemoteLeases client = connect("n1", true);
-    Lease other = connect("n2", true).lease(ClientFixture.settings("other"));
+    RemoteLeases client = connect("n1");
+    Lease other = connect("n2").lease(ClientFixture.settings("other"));
     members.set("n1", Fault.STALLED);
     CompletionStage<Optional<LeaseStatus>> found = client.inspector().find(PRINTER);
     members.time.advance(MOMENT);
@@ -70,7 +66,7 @@ final class EarlyReadTest {
 
   @Test
   void responseCountsForNothingIfTheBarrierFails() {
-    RemoteLeases client = connect("n1", true);
+    RemoteLeases client = connect("n1");
     members.setAll(Fault.STALLED);
 
     assertThat(failureOf(client.inspector().find(PRINTER)))
@@ -80,7 +76,7 @@ final class EarlyReadTest {
 
   @Test
   void earlyFailureIsRetriedAtTheBarriersIndex() {
-    RemoteLeases client = connect("n1", true);
+    RemoteLeases client = connect("n1");
     members.set("n1", Fault.LAGGING);
     CompletionStage<Optional<LeaseStatus>> found = client.inspector().find(PRINTER);
 
@@ -101,8 +97,8 @@ final class EarlyReadTest {
 
   @Test
   void clientThatCannotReadTakesNoTicketAndSoonNoPermit() {
-    LeaseSemaphore semaphore = semaphore(connect("n1", true));
-    Permit held = members.result(semaphore(connect("n2", true)).acquireAsync(WAIT));
+    LeaseSemaphore semaphore = semaphore(connect("n1"));
+    Permit held = members.result(semaphore(connect("n2")).acquireAsync(WAIT));
     members.set("n1", Fault.NOT_APPLYING);
 
     assertThat(namesHeldDuring(semaphore.acquireAsync(WAIT)))
@@ -121,7 +117,7 @@ final class EarlyReadTest {
 
   @Test
   void permitIsUnavailableAndNotIndeterminateWithoutAQuorum() {
-    LeaseSemaphore semaphore = semaphore(connect("n1", true));
+    LeaseSemaphore semaphore = semaphore(connect("n1"));
     members.setAll(Fault.STALLED);
 
     assertThat(failureOf(semaphore.acquireAsync(WAIT)))
@@ -139,7 +135,7 @@ final class EarlyReadTest {
 
   @Test
   void listingIsRepeatedIfTheGrantFollowsItsBarrier() {
-    RemoteLeases client = connect("n1", true);
+    RemoteLeases client = connect("n1");
     Lease first = client.lease(ClientFixture.settings("first"));
     members.result(first.acquire());
     AcquireAndList.Calls calls =

@@ -73,14 +73,8 @@ final class FakeMembers implements Network {
   String advertisedSuffix = "";
   int reconnectSpreadMillis;
 
-  /** Whether the members support standbys. */
-  boolean standbys;
-
-  /** Whether the members claim that reads can wait for a proposal. They never do wait. */
-  boolean readsAfterProposals;
-
-  /** If false, checkpoint reads get no body, as from release 15. */
-  boolean knowsCheckpoints = true;
+  /** If false, a new standby is rejected, and is not among the {@link #streams}. */
+  boolean hasRoomForStandbys = true;
 
   /** Whether every member reports commits for other clients. */
   boolean othersCommit;
@@ -184,9 +178,10 @@ final class FakeMembers implements Network {
     IDS.forEach(id -> set(id, fault));
   }
 
-  /** Returns the only open stream. */
+  /** Returns the only open stream that is no standby. */
   FakeStream stream() {
-    List<FakeStream> open = streams.stream().filter(stream -> stream.open).toList();
+    List<FakeStream> open =
+        streams.stream().filter(stream -> stream.open && !stream.standby).toList();
     assertThat(open).hasSize(1);
     return open.getFirst();
   }
@@ -203,8 +198,12 @@ final class FakeMembers implements Network {
   @Override
   public Connection open(Address address, List<Request> first, Listener listener) {
     FakeStream stream = new FakeStream(address.host(), listener);
-    streams.add(stream);
-    first.forEach(stream::send);
+    if (!hasRoomForStandbys && first.getFirst().getStandby()) {
+      time.schedule(LATENCY, stream::evict);
+    } else {
+      streams.add(stream);
+      first.forEach(stream::send);
+    }
     return stream;
   }
 
@@ -295,8 +294,6 @@ final class FakeMembers implements Network {
         response
             .getWelcomeBuilder()
             .setMember(member)
-            .setStandbys(standbys)
-            .setReadsAfterProposals(readsAfterProposals)
             .setIndex(store().status().appliedIndex())
             .setTopology(topology());
       } else if (request.hasWatch()) {
@@ -376,7 +373,7 @@ final class FakeMembers implements Network {
                 ? table.find(read.getFind())
                 : table.page(page.getPrefix(), page.getAfter(), page.getLimit());
         response.setLeases(ClientCodec.toProto(rows.index(), rows.leases()));
-      } else if (knowsCheckpoints && (read.hasFindCheckpoint() || read.hasCheckpointPage())) {
+      } else if (read.hasFindCheckpoint() || read.hasCheckpointPage()) {
         Read.Page page = read.getCheckpointPage();
         response.setCheckpoints(
             ClientCodec.toProto(

@@ -159,7 +159,6 @@ final class FullMembersTest {
 
   @Test
   void theEvictionOfAStandbyDuringAFailoverCausesNoBackoff() {
-    members.standbys = true;
     List<Lease> leases = holders(RemoteLeasesConfig.of("shop", "n2:1"), Duration.ofSeconds(10));
     time.advance(MINUTE);
     var standbys = members.streams.stream().filter(each -> each.open && each.standby).toList();

@@ -125,7 +125,6 @@ final class LateMembersTest {
   @ParameterizedTest(name = "a spread of {0} ms")
   @CsvSource({"0, true", "8000, false"})
   void onlyASmallFleetDialsEarlyWhileAMajorityIsSilent(int spreadMillis, boolean dials) {
-    members.standbys = true;
     Lease lease = held(connect(spreadMillis));
     time.advance(Duration.ofMinutes(1));
     int streams = members.streams.size();

@@ -32,8 +32,7 @@ final class RemoteCheckpointTest {
 
   private final FakeMembers members = new FakeMembers();
 
-  private RemoteLeases connect(boolean readsAfterProposals) {
-    members.readsAfterProposals = readsAfterProposals;
+  private RemoteLeases connect() {
     return members.connect(RemoteLeasesConfig.of("shop", "n1:1").withoutDiscovery());
   }
 
@@ -45,24 +44,23 @@ final class RemoteCheckpointTest {
     return lease.checkpoint(lease.fencingToken().orElseThrow());
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aMemberOfRelease15GetsNoChangeUntilItIsUpgraded(boolean readsAfterProposals) {
-    members.knowsCheckpoints = false;
-    Checkpoint checkpoint = checkpointOf(held(connect(readsAfterProposals), PRINTER));
+  @Test
+  void aClosedGateGetsNoChangeUntilItOpens() {
+    members.store.setGateOpen(false);
+    Checkpoint checkpoint = checkpointOf(held(connect(), PRINTER));
 
     assertThatThrownBy(() -> members.result(checkpoint.saveAsync("the text")))
         .hasCauseInstanceOf(UpgradePendingException.class);
     assertThat(members.requests)
         .noneMatch(each -> each.getPropose().getBatch().toStringUtf8().contains("the text"));
 
-    members.knowsCheckpoints = true;
+    members.store.setGateOpen(true);
     members.result(checkpoint.saveAsync("the text"));
   }
 
   @Test
   void aReadTakesOneRoundTrip() {
-    members.result(connect(true).inspector().findCheckpoint(PRINTER));
+    members.result(connect().inspector().findCheckpoint(PRINTER));
 
     assertThat(members.requests)
         .map(Request::getRead)
@@ -72,7 +70,7 @@ final class RemoteCheckpointTest {
 
   @Test
   void aBacklogOfReadsOutlastsTheTimeoutOnlyWhileTheMemberResponds() {
-    RemoteLeases client = connect(false);
+    RemoteLeases client = connect();
     members.queryTime = Duration.ofMillis(500);
     List<CompletableFuture<Optional<SavedCheckpoint>>> reads =
         IntStream.range(0, 2_000)
@@ -89,7 +87,7 @@ final class RemoteCheckpointTest {
 
   @Test
   void aFailedReadOfTheGateFailsTheSaveWithoutEffect() {
-    Checkpoint checkpoint = checkpointOf(held(connect(false), PRINTER));
+    Checkpoint checkpoint = checkpointOf(held(connect(), PRINTER));
     members.setAll(Fault.LAGGING);
 
     assertThatThrownBy(() -> members.result(checkpoint.saveAsync("1")))
@@ -103,7 +101,7 @@ final class RemoteCheckpointTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void duringAPauseOnlyTheLeasesOwnReleaseAndReadWaitForItsSave(boolean afterTheRejection) {
-    RemoteLeases client = connect(false);
+    RemoteLeases client = connect();
     Lease lease = held(client, PRINTER);
     Lease other = held(client, "other");
     Checkpoint checkpoint = checkpointOf(lease);
@@ -126,7 +124,7 @@ final class RemoteCheckpointTest {
 
   @Test
   void manyHoldersReadAndSaveAtOnceAndAreListedInPages() {
-    RemoteLeases client = connect(true);
+    RemoteLeases client = connect();
     List<String> names = IntStream.range(0, 1_200).mapToObj("job/%04d"::formatted).toList();
     List<Lease> leases =
         names.stream().map(name -> client.lease(LeaseSettings.of(name, "a", TTL))).toList();

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Member selection and failover of a whole client, in virtual time. */
 final class RemoteFailoverTest {
@@ -58,7 +57,7 @@ final class RemoteFailoverTest {
 
     assertThat(fleet).allMatch(Lease::checkAlive);
     assertThat(members.streams)
-        .filteredOn(stream -> stream.open)
+        .filteredOn(stream -> stream.open && !stream.standby)
         .hasSameSizeAs(fleet)
         .extracting(stream -> stream.member)
         .containsOnly("n1", "n3");
@@ -68,6 +67,8 @@ final class RemoteFailoverTest {
   @CsvSource({"LEADERLESS,2000", "STALLED,2000", "SILENT,2000"})
   void anElectionOrBriefSlowdownCausesNoReconnect(Fault fault, int millis) {
     List<Lease> fleet = fleet(TTL);
+    List<FakeMembers.FakeStream> first =
+        members.streams.stream().filter(it -> !it.standby).toList();
     time.advance(Duration.ofMillis(3_100)); // the renewals are almost due
 
     members.setAll(fault);
@@ -76,7 +77,7 @@ final class RemoteFailoverTest {
     time.advance(TTL);
 
     assertThat(fleet).allMatch(Lease::checkAlive);
-    assertThat(members.streams).hasSameSizeAs(fleet);
+    assertThat(members.streams).filteredOn(stream -> !stream.standby).isEqualTo(first);
   }
 
   @Test
@@ -163,7 +164,9 @@ final class RemoteFailoverTest {
 
     members.setAll(Fault.NONE);
     time.advance(Duration.ofSeconds(35));
-    assertThat(members.streams).filteredOn(stream -> stream.open).hasSize(clients);
+    assertThat(members.streams)
+        .filteredOn(stream -> stream.open && !stream.standby)
+        .hasSize(clients);
   }
 
   @Test
@@ -173,7 +176,7 @@ final class RemoteFailoverTest {
     members.queryTime = Duration.ofSeconds(3);
 
     assertThat(members.result(client.inspector().list())).hasSize(1);
-    assertThat(members.streams).hasSize(1);
+    assertThat(members.stream()).isSameAs(members.streams.getFirst());
   }
 
   @Test
@@ -334,10 +337,8 @@ final class RemoteFailoverTest {
     assertThat(lease.checkAlive()).isTrue();
   }
 
-  @ParameterizedTest(name = "with standbys: {0}")
-  @ValueSource(booleans = {true, false})
-  void followsARolloutToNewIpAddressesWhileEveryNameIsOutdated(boolean standbys) {
-    members.standbys = standbys;
+  @Test
+  void followsARolloutToNewIpAddressesWhileEveryNameIsOutdated() {
     for (String id : FakeMembers.IDS) {
       members.ips.put(id, "192.0.2." + id.substring(1));
       members.names.put(id, List.of(members.ips.get(id)));

@@ -24,7 +24,6 @@ final class StandbyTest {
   private final Lease lease;
 
   StandbyTest() {
-    members.standbys = true;
     client = members.connect("n2:1");
     lease = client.lease(LeaseSettings.of("invoices", "a", TTL));
   }
@@ -154,20 +153,12 @@ final class StandbyTest {
   }
 
   @Test
-  void noStandbyIsKeptOnAnOlderMemberAndAttemptsBackOff() {
-    holdFor(Duration.ZERO);
-    members.standbys = false;
-    time.advance(Duration.ofMinutes(20));
-
-    assertThat(members.stream().member).isEqualTo("n2");
-    assertThat(members.streams).hasSizeBetween(5, 25);
-  }
-
-  @Test
-  void noStandbyIsKeptInAnotherCluster() {
+  void noStandbyIsKeptInAnotherClusterAndAttemptsBackOff() {
     members.foreign.addAll(List.of("n1", "n3"));
-    holdFor(TTL);
+    holdFor(Duration.ofMinutes(20));
 
     assertThat(members.stream().member).isEqualTo("n2");
+    assertThat(standbys()).isEmpty();
+    assertThat(members.streams).hasSizeBetween(5, 25);
   }
 }

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
 import io.leasehold.TimedLease;
-import io.leasehold.UpgradePendingException;
 import io.leasehold.internal.partition.GroupStatus;
 import io.leasehold.partition.Partitions;
 import io.leasehold.raft.RemoteLeases;
@@ -136,10 +135,7 @@ final class ConnectIT {
   void getShowsTheCheckpointOfAFreeLease() {
     Lease lease = hold("feed");
     long token = lease.fencingToken().orElseThrow();
-    await()
-        .atMost(Duration.ofSeconds(30))
-        .ignoreException(UpgradePendingException.class)
-        .untilAsserted(() -> lease.checkpoint(token).save("7"));
+    lease.checkpoint(token).save("7");
     Responses.await(lease.release());
 
     assertThat(as("app", "get", "feed"))

@@ -21,7 +21,7 @@ final class PortCpu {
 
   enum Model {
     UNLIMITED,
-    /** Handshakes run on the event loop and there are no standbys, as in release 3. */
+    /** Handshakes run on the event loop, and no standby can connect. */
     SHARED_LOOP,
     /**
      * Handshakes wait in the real {@code HandshakeQueue}, and their thread shares the core with the

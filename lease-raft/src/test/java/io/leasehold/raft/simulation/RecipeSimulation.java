@@ -35,7 +35,7 @@ public final class RecipeSimulation implements SimulatedNode.NodeWatcher {
         switch (recipe) {
           // Partitions need lease values, which log entry format 1 lacks.
           case PARTITIONS -> EntryCodec.FORMAT;
-          // Every other seed begins with a member of release 15, and so with a closed gate.
+          // Every other seed begins with a closed gate, as under a leader of release 16.
           case CHECKPOINTS -> seed % 2 == 0 ? 2 : EntryCodec.FORMAT;
           default -> plan.sharedFormat();
         };

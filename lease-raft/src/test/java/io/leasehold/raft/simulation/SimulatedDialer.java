@@ -94,6 +94,9 @@ final class SimulatedDialer implements Network {
     if (member.isEmpty()) {
       return new Unreachable();
     }
+    if (routes.model == PortCpu.Model.SHARED_LOOP && first.getFirst().getStandby()) {
+      return new Unreachable();
+    }
     Link link = new Link(group.port(member.get()), listener);
     if (routes.handshakeNanos == 0) {
       first.forEach(link::send);
@@ -111,14 +114,6 @@ final class SimulatedDialer implements Network {
 
     @Override
     public void close() {}
-  }
-
-  private static Response withoutStandbys(Response response) {
-    Response.Builder older = response.toBuilder().clearCommits();
-    if (older.hasWelcome()) {
-      older.getWelcomeBuilder().clearStandbys();
-    }
-    return older.build();
   }
 
   private void count(Response response) {
@@ -187,8 +182,7 @@ final class SimulatedDialer implements Network {
     private void respond(Response response) {
       responses.send(() -> {
         count(response);
-        listener.onResponse(
-            routes.model == PortCpu.Model.SHARED_LOOP ? withoutStandbys(response) : response);
+        listener.onResponse(response);
       });
     }
 

@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  * {@code compare} queries all nodes.
  */
 final class HttpConnection implements Connection {
-  private static final int BAD_REQUEST = 400;
   private static final int SERVICE_UNAVAILABLE = 503;
 
   private final List<NodeClient> nodes;
@@ -75,14 +74,7 @@ final class HttpConnection implements Connection {
 
   @Override
   public LeaseRow findWithCheckpoint(String name) {
-    try {
-      return await(node.findWithCheckpoint(name));
-    } catch (NodeCallException e) {
-      if (e.status() != BAD_REQUEST) {
-        throw e;
-      }
-      return find(name); // release 15 rejects the parameter, and has no checkpoints
-    }
+    return await(node.findWithCheckpoint(name));
   }
 
   @Override

@@ -6,9 +6,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseStatus;
 import io.leasehold.SavedCheckpoint;
-import io.leasehold.UpgradePendingException;
-import io.leasehold.internal.concurrent.Futures;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -65,14 +62,7 @@ public record LeaseRow(
       LeaseInspector inspector, String name) {
     return read(inspector, name)
         .thenCompose(row ->
-            inspector
-                .findCheckpoint(name)
-                .thenApply(found -> found.map(row::with).orElse(row))
-                .exceptionallyCompose(failure ->
-                    // Nothing can have been saved before the upgrade is complete.
-                    Futures.unwrap(failure) instanceof UpgradePendingException
-                        ? CompletableFuture.completedFuture(row)
-                        : CompletableFuture.failedFuture(failure)));
+            inspector.findCheckpoint(name).thenApply(found -> found.map(row::with).orElse(row)));
   }
 
   private LeaseRow with(SavedCheckpoint saved) {

@@ -132,22 +132,6 @@ final class LeasesCommandTest {
     }
   }
 
-  @Test
-  void getWorksWithANodeOfRelease15() throws IOException {
-    String unknown =
-        """
-        {"error":"invalid","field":"checkpoint","message":"unknown query parameter"}\
-        """;
-    try (FakeServer node =
-        new FakeServer(exchange -> {
-          boolean known = exchange.getRequestURI().getQuery() == null;
-          respond(exchange, known ? 200 : 400, known ? Wire.text(LeaseRow.free("feed")) : unknown);
-        })) {
-      assertThat(Run.of("get", "feed", "--http=" + node.address()))
-          .isEqualTo(new Run(1, "\"feed\" is free.\n", ""));
-    }
-  }
-
   private static void respond(HttpExchange exchange, int status, String json) throws IOException {
     try (exchange) {
       exchange.getResponseHeaders().add("Content-Type", "application/json");

@@ -128,18 +128,6 @@ final class MemberStream {
     owner = newOwner;
   }
 
-  /**
-   * Whether the member recognizes standby streams, and so can close one to make room for an active
-   * client.
-   */
-  boolean supportsStandby() {
-    return welcome.getStandbys();
-  }
-
-  boolean readsAfterProposals() {
-    return welcome.getReadsAfterProposals();
-  }
-
   boolean hasOpening() {
     return openingResponse != null;
   }

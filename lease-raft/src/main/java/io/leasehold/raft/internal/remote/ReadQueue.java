@@ -179,11 +179,7 @@ final class ReadQueue {
     }
 
     private void sendEarly() {
-      MemberStream member = selector.current();
-      if (!barrierIndex.isDone()
-          && !result.isDone()
-          && member != null
-          && member.readsAfterProposals()) {
+      if (!barrierIndex.isDone() && !result.isDone() && selector.current() != null) {
         sendsEarly = true;
         enqueue();
         // In a later task, which follows the batch and the other reads that it releases.

@@ -128,7 +128,6 @@ record RemoteView(ReadQueue reads, Transport.Barrier barrier) implements Transpo
         });
   }
 
-  /** A member of release 15 responds without a body, which decodes as a closed gate. */
   private static CheckpointPage checkpoints(Response response) {
     return ClientCodec.checkpoints(response.getCheckpoints());
   }

@@ -121,9 +121,7 @@ final class Standby implements MemberStream.Owner {
     discard();
     stream = spare;
     spare.transferTo(this);
-    if (spare.supportsStandby()) {
-      spare.demote();
-    }
+    spare.demote();
     checkAfter(Candidate.TIMEOUT.toNanos());
   }
 
@@ -152,10 +150,9 @@ final class Standby implements MemberStream.Owner {
       // A stream that is still connecting is kept only if its address belongs to another member.
       // Through a load balancer, it could reach the current member and replace the stream in use.
       String member = addresses.memberAt(spare.address());
-      return selected.supportsStandby() && !member.isEmpty() && !member.equals(selected.member());
+      return !member.isEmpty() && !member.equals(selected.member());
     }
-    return spare.supportsStandby()
-        && !spare.topology().getDraining()
+    return !spare.topology().getDraining()
         && !spare.member().equals(selected.member())
         && spare.topology().getClusterId().equals(selected.topology().getClusterId());
   }
@@ -197,7 +194,6 @@ final class Standby implements MemberStream.Owner {
         && budget.hasDeadline()
         && selected != null
         && selected.isResponsive()
-        && selected.supportsStandby()
         && selected.topology().getMembersCount() > 1;
   }
 
@@ -238,7 +234,7 @@ final class Standby implements MemberStream.Owner {
 
   @Override
   public void onMessage(MemberStream source, Response message) {
-    if (source.supportsStandby() && isSuitable(source)) {
+    if (isSuitable(source)) {
       source.demote();
     } else {
       source.fail("it cannot be this client's standby");

@@ -96,8 +96,8 @@ final class Outbox {
   }
 
   /**
-   * Lets checkpoint changes leave. A member of release 15 would reject their whole batch, with the
-   * renewal.
+   * Lets checkpoint changes leave. At a closed gate, a leader of release 16 would reject their
+   * whole batch, with the renewal.
    */
   void openGate() {
     gateOpen = true;
