@@ -5,7 +5,6 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.bench.cluster.BenchLog;
 import io.leasehold.bench.process.Commands;
 import io.leasehold.bench.process.Memory;
-import io.leasehold.bench.process.ReleaseOnClose;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.store.Member;
@@ -22,9 +21,7 @@ import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
-/**
- * An embedded member with default settings. Apart from checkpoints, it uses only API of release 4.
- */
+/** An embedded member with default settings. */
 final class MemberNode implements NodeCommands.Store {
 
   private static final Duration LONG_TTL = Duration.ofHours(1);
@@ -47,19 +44,11 @@ final class MemberNode implements NodeCommands.Store {
     BenchLog.toFile(Path.of(args[2], id + ".log"));
     MemberConfig config =
         MemberConfig.of("faults", id, Member.parseAll(args[1]), Path.of(args[2], id));
-    RaftLeases leases = RaftLeases.start(withBootstrap(config.withInsecureNetwork()));
+    RaftLeases leases =
+        RaftLeases.start(config.withInsecureNetwork().withBootstrap(LocalDate.now(ZoneOffset.UTC)));
     Runtime.getRuntime().addShutdownHook(new Thread(leases::close));
     Commands.serve(new MemberNode(leases, id)::run);
     Runtime.getRuntime().halt(0);
-  }
-
-  private static MemberConfig withBootstrap(MemberConfig config) {
-    try {
-      return config.withBootstrap(LocalDate.now(ZoneOffset.UTC));
-    } catch (NoSuchMethodError earlierBuild) {
-      // The benchmark also compares builds that take no date.
-      return config.withBootstrap(true);
-    }
   }
 
   private long run(String[] words) {
@@ -95,7 +84,9 @@ final class MemberNode implements NodeCommands.Store {
   }
 
   private Lease lease(String name, Duration ttl) {
-    return ReleaseOnClose.mark(leases.lease(LeaseSettings.of(name, id, ttl)));
+    Lease lease = leases.lease(LeaseSettings.of(name, id, ttl));
+    lease.releaseOnClose();
+    return lease;
   }
 
   @Override

@@ -48,7 +48,7 @@ public enum Feature {
     return compareTo(LISTING) >= 0;
   }
 
-  /** Whether the feature reads or writes checkpoints, which release 15 lacks. */
+  /** Whether the feature reads or writes checkpoints. */
   boolean needsRecords() {
     return compareTo(CHECKPOINT_SAVES) >= 0 && !needsStock();
   }

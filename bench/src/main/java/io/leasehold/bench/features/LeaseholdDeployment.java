@@ -14,14 +14,12 @@ import io.leasehold.server.HostPort;
 import io.leasehold.server.client.NodeClient;
 import io.leasehold.store.Member;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import java.util.zip.ZipFile;
 
 /**
  * A build of Leasehold. Member 0 is embedded in a driver, and members 1 and 2 are servers. Member 1
@@ -97,14 +95,7 @@ final class LeaseholdDeployment implements Deployment {
 
   @Override
   public boolean offers(Feature feature, Via via) {
-    if (!feature.needsRecords() || candidate.classPath().isEmpty()) {
-      return true;
-    }
-    try (ZipFile jar = new ZipFile(candidate.classPath())) {
-      return jar.getEntry("io/leasehold/Checkpoint.class") != null;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return true;
   }
 
   @Override

@@ -25,8 +25,8 @@ import java.util.Objects;
 
 /**
  * A member or a client that runs jobs, and writes their ticks to a {@link TickJournal}. It stops
- * gracefully when standard input closes. Like {@link ScaleNode}, it also runs on an earlier
- * release's harness jar, except for the command {@code recorded}.
+ * gracefully when standard input closes. Like {@link ScaleNode}, it also runs on the last release's
+ * harness jar.
  */
 final class JobNode {
 

@@ -25,11 +25,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * Deploys this build over an earlier release, one process at a time, while jobs of both modes run.
+ * Deploys this build over the last release, one process at a time, while jobs of both modes run.
  * Each process gets its graceful stop just after a tick has started.
- *
- * <p>Release 15 skips a default tick that finds no holder for half of its period. That is 5 s here,
- * so a stalled machine can fail the run.
  */
 @Command(
     name = "upgrade-jobs",
@@ -69,7 +66,7 @@ public final class JobUpgrade implements Callable<Integer> {
   /**
    * @param home its first holder, so that every instance has ticks to aim at
    * @param aimed whether stops are aimed at its runs. The other jobs fall due during a stop, and
-   *     run for most of the period, so that the gate usually opens during a run
+   *     run for most of the period, so that leader changes fall within a run
    */
   private record Job(String home, boolean atLeastOnce, boolean aimed) {
 
@@ -83,7 +80,7 @@ public final class JobUpgrade implements Callable<Integer> {
     }
   }
 
-  @Parameters(paramLabel = "JAR", description = "cluster-harness.jar of the earlier release.")
+  @Parameters(paramLabel = "JAR", description = "cluster-harness.jar of the last release.")
   Path oldJar = Path.of("");
 
   @Option(names = "--layout", description = "Any of ${COMPLETION-CANDIDATES} (default: all).")
@@ -132,7 +129,9 @@ public final class JobUpgrade implements Callable<Integer> {
       jobs.forEach(job -> awaitTrue(job.home(), job.startCommand()));
       jobs.forEach(job -> awaitTrue(job.home(), "holds " + job.name()));
       layout.instances().forEach(this::startJobs);
-      check("the earlier release runs");
+      check("the last release runs");
+      String first = layout.instances().getFirst();
+      jobs.forEach(job -> awaitTrue(first, "recorded " + job.name()));
 
       List<String> old = new ArrayList<>(layout.instances());
       for (String id : layout.order()) {
@@ -142,15 +141,13 @@ public final class JobUpgrade implements Callable<Integer> {
         check(id + " is upgraded");
       }
 
-      String first = layout.instances().getFirst();
-      jobs.forEach(job -> awaitTrue(first, "recorded " + job.name()));
       String holder =
           layout.instances().stream()
               .filter(id -> !aimedJobsOn(id).isEmpty())
               .findFirst()
               .orElseThrow();
       restart(holder);
-      check("every job has a record, and " + holder + " has restarted again");
+      check(holder + " has restarted again");
     }
 
     /** The queue's order would pass every job to an old instance, until the last one stops. */

@@ -4,7 +4,6 @@ import io.leasehold.bench.cluster.BenchLog;
 import io.leasehold.bench.cluster.ClusterPlan;
 import io.leasehold.bench.process.ClassPaths;
 import io.leasehold.bench.process.Commands;
-import io.leasehold.bench.process.ReleaseOnClose;
 import io.leasehold.bench.scale.ScaleProcess.LoadResult;
 import io.leasehold.harness.process.FreePorts;
 import io.leasehold.harness.process.Patience;
@@ -12,15 +11,15 @@ import io.leasehold.harness.process.WorkFolder;
 import io.leasehold.internal.platform.PlatformFiles;
 import io.leasehold.store.Member;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -28,9 +27,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * Upgrades three nodes from an earlier release under load. Every node holds a large session when it
- * is closed, and the replicas' digests are compared after every step. The gate must be closed until
- * the last node is upgraded, and then keep the earlier release out.
+ * Upgrades three nodes from the last release under load, as leaders and as followers, under old and
+ * new leaders. Every node holds a large session when it is closed. After every step, the replicas'
+ * digests are compared, and each process saves a checkpoint and reads all earlier ones.
  *
  * <p>On slow cores, a replaced member can need over 30 s to apply its log, so a failed addition is
  * repeated once.
@@ -39,21 +38,16 @@ import picocli.CommandLine.Parameters;
     name = "upgrade",
     mixinStandardHelpOptions = true,
     description =
-        "Exits with 1 if replicas differ, a lease is lost, a request fails or the gate is wrong.")
+        "Exits with 1 if replicas differ, a lease or checkpoint is lost, or a request fails.")
 public final class RollingUpgrade implements Callable<Integer> {
 
-  /**
-   * Long enough for leases to survive the pause while a cluster with members of the earlier release
-   * ends a large session in one log entry.
-   */
+  /** Long enough for leases to survive a restart while one member is down. */
   private static final Duration TTL = Duration.ofSeconds(20);
 
   /** The timed leases that each process uses at a time. */
   private static final int TIMED_LEASES = 4;
 
-  private static final String UPGRADE_IT = "upgrade it to release";
-
-  @Parameters(paramLabel = "JAR", description = "cluster-harness.jar of the earlier release.")
+  @Parameters(paramLabel = "JAR", description = "cluster-harness.jar of the last release.")
   Path oldJar = Path.of("");
 
   @Option(names = "--leases", description = "Session size (default: ${DEFAULT-VALUE}).")
@@ -61,7 +55,7 @@ public final class RollingUpgrade implements Callable<Integer> {
 
   @Option(
       names = "--clients",
-      description = "Remote clients of each version; 0 for release 1 (default: ${DEFAULT-VALUE}).")
+      description = "Remote clients of each version (default: ${DEFAULT-VALUE}).")
   int clientsEach;
 
   @Option(
@@ -80,9 +74,7 @@ public final class RollingUpgrade implements Callable<Integer> {
   private final List<ScaleProcess> clients = new ArrayList<>();
   private final List<Integer> clientPorts = FreePorts.find(3);
 
-  /** The processes that run the earlier release. */
-  private final Set<ScaleProcess> old = new HashSet<>();
-
+  private final SortedSet<String> checkpoints = new TreeSet<>();
   private final Set<ScaleProcess> stopped = new HashSet<>();
   private String oldClassPath = "";
 
@@ -103,12 +95,7 @@ public final class RollingUpgrade implements Callable<Integer> {
   private void upgrade(ClusterPlan first) throws IOException {
     oldClassPath =
         ClassPaths.onRelease(
-            oldJar,
-            first.folder(),
-            ScaleNode.class,
-            BenchLog.class,
-            Commands.class,
-            ReleaseOnClose.class);
+            oldJar, first.folder(), ScaleNode.class, BenchLog.class, Commands.class);
     ClusterPlan plan = moved ? growAndStop(first, oldClassPath) : first;
     List<String> seeds = new ArrayList<>();
     for (int place = 0; place < 3; place++) {
@@ -120,20 +107,19 @@ public final class RollingUpgrade implements Callable<Integer> {
       String all = String.join(",", seeds);
       clients.add(
           ScaleProcess.start(plan, "old-clients", oldClassPath, "clients", all, clientsEach));
-      old.addAll(clients);
       clients.add(
           ScaleProcess.start(plan, "new-clients", ClassPaths.OWN, "clients", all, clientsEach));
     }
     clients.forEach(client -> client.hold(clientsEach, TTL));
-    Path oldCopy = plan.folder().resolve("copy");
-    stop(2);
-    Directories.copy(directory(plan, 2), oldCopy);
-    if (!down) {
-      resume(plan, 2, oldClassPath);
+    saveAndRead();
+    if (down) {
+      stop(2);
     }
     int oldLeader = down ? 1 : 2;
-    restart(plan, 0, oldLeader, "old node closes under an old leader");
+    restart(plan, 0, 0, "first old node closes while it leads");
     restart(plan, 0, oldLeader, "new node closes under an old leader");
+    restart(plan, 0, oldLeader, oldClassPath, "new node is rolled back under an old leader");
+    restart(plan, 0, oldLeader, "old node closes under an old leader");
     restart(plan, 1, 0, "old node closes under a new leader");
     restart(plan, 0, 0, oldClassPath, "new node is rolled back while it leads");
     restart(plan, 0, 1, "the node is upgraded again");
@@ -145,57 +131,10 @@ public final class RollingUpgrade implements Callable<Integer> {
     }
     restart(plan, 2, 2, "last old node closes while it leads");
     restart(plan, 1, 0, "new node closes in the upgraded cluster");
-    rejectOldRelease(plan, oldCopy);
     if (moved) {
       replaceWiped(plan);
       restart(plan, 1, 0, "the replaced member completes the quorum");
       restart(plan, 0, 2, "the replaced member leads");
-    }
-  }
-
-  /** Runs the earlier release on an upgraded directory, on an old copy of it and on a new one. */
-  private void rejectOldRelease(ClusterPlan plan, Path oldCopy) throws IOException {
-    ScaleProcess leader = nodes.get(0);
-    List<ScaleProcess> others = loadAllBut(nodes.get(2));
-    stop(2);
-    Path directory = directory(plan, 2);
-    Map<Path, Long> before = Directories.checksums(directory);
-    try (ScaleProcess returned = start(plan, 2, oldClassPath)) {
-      require(returned.ask("applied"), "start the version that wrote it");
-    }
-    if (!Directories.checksums(directory).equals(before)) {
-      throw new IllegalStateException("the earlier release has changed " + directory);
-    }
-
-    Path aside = plan.folder().resolve("aside");
-    Files.move(directory, aside);
-    Files.move(oldCopy, directory);
-    try (ScaleProcess returned = start(plan, 2, oldClassPath)) {
-      awaitUpgradeWarning(leader);
-      // A process that had got the gate's entry would have stopped at it.
-      require(returned.ask("failure"), Optional.empty().toString());
-    }
-    PlatformFiles.CURRENT.deleteTree(directory);
-    try (ScaleProcess empty = start(plan, 2, oldClassPath)) {
-      empty.ask("applied");
-      require(leader.ask("add " + Member.textOf(plan.members().subList(2, 3))), UPGRADE_IT);
-    }
-    PlatformFiles.CURRENT.deleteTree(directory);
-    Files.move(aside, directory);
-    resume(plan, 2, ClassPaths.OWN);
-    check(others, "the earlier release is rejected");
-  }
-
-  private static void awaitUpgradeWarning(ScaleProcess leader) {
-    Patience.await(
-        "A warning about the earlier release",
-        TTL.multipliedBy(3),
-        () -> leader.ask("warnings").contains(UPGRADE_IT));
-  }
-
-  private static void require(String response, String part) {
-    if (!response.contains(part)) {
-      throw new IllegalStateException("expected '%s', but got: %s".formatted(part, response));
     }
   }
 
@@ -246,18 +185,13 @@ public final class RollingUpgrade implements Callable<Integer> {
 
   private ScaleProcess start(ClusterPlan plan, int place, String classPath) {
     int clientPort = clientsEach > 0 ? clientPorts.get(place) : 0;
-    ScaleProcess node =
-        ScaleProcess.start(
-            plan,
-            plan.members().get(place).id(),
-            classPath,
-            "member",
-            Member.textOf(plan.members()),
-            clientPort);
-    if (classPath.equals(oldClassPath)) {
-      old.add(node);
-    }
-    return node;
+    return ScaleProcess.start(
+        plan,
+        plan.members().get(place).id(),
+        classPath,
+        "member",
+        Member.textOf(plan.members()),
+        clientPort);
   }
 
   private void restart(ClusterPlan plan, int place, int leader, String step) {
@@ -288,19 +222,27 @@ public final class RollingUpgrade implements Callable<Integer> {
 
   /**
    * Ends the load and checks its results. Also checks that the clients still hold the leases they
-   * acquired at the start, the gate, and that the replicas' digests match.
+   * acquired at the start, the checkpoints, and that the replicas' digests match.
    */
   private void check(List<ScaleProcess> others, String step) {
     clients.forEach(client -> client.requireHeld(clientsEach));
     List<LoadResult> results = others.stream().map(ScaleProcess::stopLoad).toList();
-    boolean upgraded = nodes.stream().noneMatch(old::contains);
-    running().filter(node -> !old.contains(node)).forEach(node -> node.requireGate(upgraded));
+    saveAndRead();
     List<String> digests = Patience.until("Digests at one index", TTL, this::digestsAtOneIndex);
     if (digests.stream().distinct().count() != 1
         || !results.stream().allMatch(LoadResult::isClean)) {
       throw new IllegalStateException(step + ": " + digests + " " + results);
     }
     System.out.println(step + ": equal at " + digests.getFirst() + "\n  " + results);
+  }
+
+  private void saveAndRead() {
+    for (ScaleProcess node : running().toList()) {
+      String name = "saved-" + checkpoints.size();
+      node.save(name);
+      checkpoints.add(name);
+    }
+    running().forEach(node -> node.requireCheckpoints(checkpoints));
   }
 
   private Optional<List<String>> digestsAtOneIndex() {

@@ -1,12 +1,13 @@
 package io.leasehold.bench.scale;
 
 import io.leasehold.Lease;
+import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
+import io.leasehold.SavedCheckpoint;
 import io.leasehold.TimedLease;
 import io.leasehold.bench.cluster.BenchLog;
 import io.leasehold.bench.process.Commands;
-import io.leasehold.bench.process.ReleaseOnClose;
 import io.leasehold.raft.MemberConfig;
 import io.leasehold.raft.RaftLeases;
 import io.leasehold.raft.RemoteLeases;
@@ -28,8 +29,8 @@ import java.util.function.Supplier;
 
 /**
  * A member, or a group of remote clients, that serves commands until standard input closes. It uses
- * only {@link BenchLog}, {@link Commands}, {@link ReleaseOnClose} and released API, so it also runs
- * on an earlier release's harness jar, except for the command {@code save}.
+ * only {@link BenchLog}, {@link Commands} and released API, so it also runs on the last release's
+ * harness jar.
  */
 final class ScaleNode {
 
@@ -78,12 +79,7 @@ final class ScaleNode {
     MemberConfig config =
         MemberConfig.of("scale", id, Member.parseAll(members), directory)
             .withRequestTimeout(REQUEST_TIMEOUT);
-    try {
-      return RaftLeases.start(port == 0 ? config : config.withClientPort(port));
-    } catch (RuntimeException e) {
-      System.out.println(Commands.RESPONSE + e.getMessage()); // to the first command
-      throw e;
-    }
+    return RaftLeases.start(port == 0 ? config : config.withClientPort(port));
   }
 
   private static List<LeaseProvider> connectClients(String seeds, int count) {
@@ -114,9 +110,12 @@ final class ScaleNode {
                   .handle((_, failure) -> failure == null ? "true" : failure.toString()));
       case "load" -> startLoad(Duration.parse(words[1]), Integer.parseInt(words[2]));
       case "stop" -> stopLoad();
-      case "save" -> save();
-      case "warnings" -> member().status().memberWarnings();
-      case "failure" -> member().status().failure();
+      case "save" -> save(words[1]);
+      case "checkpoints" ->
+          join(leases.inspector().listCheckpoints("", "", LeaseInspector.CHECKPOINT_PAGE_SIZE_MAX))
+              .stream()
+              .map(SavedCheckpoint::text)
+              .toList();
       case "applied" -> member().status().appliedIndex();
       case "digest" -> digest(Long.parseLong(words[1]));
       default -> throw new IllegalArgumentException("Unknown command: " + words[0]);
@@ -133,7 +132,8 @@ final class ScaleNode {
     for (int i = 0; i < count; i++) {
       Lease lease =
           providers.get(i % providers.size()).lease(LeaseSettings.of(leaseName(id, i), id, ttl));
-      held.add(ReleaseOnClose.mark(lease));
+      lease.releaseOnClose();
+      held.add(lease);
       pending.add(lease.acquire());
       if (pending.size() == ACQUIRES_IN_FLIGHT || i == count - 1) {
         pending.forEach(ScaleNode::join);
@@ -144,15 +144,15 @@ final class ScaleNode {
   }
 
   /** Holds one lease per provider, and acquires and releases others in a loop. */
-  private boolean startLoad(Duration ttl, int timedLeasesWanted) {
+  private boolean startLoad(Duration ttl, int timedLeases) {
     List<Lease> kept = new ArrayList<>();
     for (LeaseProvider provider : providers) {
       kept.add(provider.lease(LeaseSettings.of("kept-" + id + "-" + kept.size(), id, ttl)));
     }
-    kept.forEach(ReleaseOnClose::mark);
-    Lease cycled = ReleaseOnClose.mark(leases.lease(LeaseSettings.of("cycled-" + id, id, ttl)));
+    kept.forEach(Lease::releaseOnClose);
+    Lease cycled = leases.lease(LeaseSettings.of("cycled-" + id, id, ttl));
+    cycled.releaseOnClose();
     boolean acquired = kept.stream().allMatch(lease -> join(lease.acquire(ttl.multipliedBy(2))));
-    int timedLeases = hasTimedLeases() ? timedLeasesWanted : 0;
     loading = true;
     load =
         CompletableFuture.runAsync(() -> {
@@ -166,11 +166,6 @@ final class ScaleNode {
           kept.forEach(lease -> measure(lease::release));
         });
     return acquired;
-  }
-
-  /** Release 1 has none. */
-  private static boolean hasTimedLeases() {
-    return LeaseProvider.class.getResource("TimedLease.class") != null;
   }
 
   /** Acquires and releases the leases concurrently, so that they can share log entries. */
@@ -211,18 +206,12 @@ final class ScaleNode {
         + slowestNanos.getAndSet(0);
   }
 
-  /** Saves a checkpoint. Returns "true", or the simple name of the failure's class. */
-  private String save() {
-    Lease lease = leases.lease(LeaseSettings.of("saved-" + id, id, REQUEST_TIMEOUT));
+  /** Saves a checkpoint whose text is its name, in a single attempt. */
+  private boolean save(String name) {
+    Lease lease = leases.lease(LeaseSettings.of(name, id, REQUEST_TIMEOUT));
     join(lease.acquire(REQUEST_TIMEOUT));
-    try {
-      lease.checkpoint(lease.fencingToken().orElseThrow()).save(id);
-      return "true";
-    } catch (RuntimeException e) {
-      return e.getClass().getSimpleName();
-    } finally {
-      join(lease.release());
-    }
+    lease.checkpoint(lease.fencingToken().orElseThrow()).save(name);
+    return join(lease.release().thenApply(_ -> true));
   }
 
   private String digest(long index) {

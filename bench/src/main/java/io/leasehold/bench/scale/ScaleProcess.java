@@ -1,6 +1,5 @@
 package io.leasehold.bench.scale;
 
-import io.leasehold.UpgradePendingException;
 import io.leasehold.bench.cluster.ClusterPlan;
 import io.leasehold.harness.process.ChildProcess;
 import io.leasehold.harness.process.Program;
@@ -8,6 +7,7 @@ import io.leasehold.store.Member;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.concurrent.TimeUnit;
 
 /** Controls a {@link ScaleNode} process. Not thread-safe. */
@@ -52,9 +52,14 @@ record ScaleProcess(ChildProcess process) implements AutoCloseable {
     expect("alive", Integer.toString(count));
   }
 
-  /** Fails unless the first attempt to save a checkpoint succeeds, or else meets a closed gate. */
-  void requireGate(boolean open) {
-    expect("save", open ? "true" : UpgradePendingException.class.getSimpleName());
+  /** Saves a checkpoint whose text is its name. */
+  void save(String name) {
+    expect("save " + name, "true");
+  }
+
+  /** Fails unless this process reads exactly these checkpoints. */
+  void requireCheckpoints(SortedSet<String> names) {
+    expect("checkpoints", names.toString());
   }
 
   /** Fails unless a read succeeds within the limit, or the request timeout if that is longer. */
