@@ -93,7 +93,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
             closing::get,
             closed::get,
             opened);
-    this.backups = parts.newBackups(wallClock);
+    this.backups = parts.newBackups();
     this.backupSender = new BackupSender(config.nodeId(), directory::unfinishedBackup);
     this.combiner =
         new Combiner(
@@ -112,8 +112,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
             parts.report::pollQuorum,
             parts.timer);
     // Build the server after every step that can fail, because it cannot be closed until it starts.
-    this.server =
-        parts.newServer(ticker, new AdminService(config.nodeId(), administration).forMembers());
+    this.server = parts.newServer(new AdminService(config.nodeId(), administration).forMembers());
     this.shutdown = parts.newShutdown(server, ratisGlobals);
   }
 

@@ -79,12 +79,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
@@ -102,6 +100,8 @@ final class ReplicaParts {
   final StoreConfig config;
   final DataDirectory directory;
   final Supervisor supervisor;
+  private final Ticker ticker;
+  private final Clock wallClock;
   private final EventLoops eventLoops = new EventLoops();
   private final RatisThreads ratisThreads;
   final NodeTimer timer;
@@ -114,9 +114,11 @@ final class ReplicaParts {
 
   private final ProposalThread proposals;
   final MemberCalls memberCalls;
+  private final MemberChannels channels;
   private final Roster roster;
   private final Routes routes;
   private final PeerTimers timers = new PeerTimers();
+  private final PauseDetector pauses;
   private final Successors successors;
   final LocalServer local;
   final Membership membership;
@@ -127,6 +129,7 @@ final class ReplicaParts {
   final Proposer proposer;
   final Operations operations;
   final MembershipChange membershipChange;
+  private final SnapshotSchedule snapshotSchedule;
   final SnapshotTaker snapshots;
   final LeaderChecks leaderChecks;
   final RefusalLog refusals;
@@ -161,145 +164,185 @@ final class ReplicaParts {
     this.config = config;
     this.directory = directory;
     this.supervisor = supervisor;
-    this.watchers = new WatchHub(supervisor::abort);
-    this.routes = new Routes(ticker);
-    this.timer = new NodeTimer("leasehold-" + config.nodeId(), supervisor::abort);
-    opened.push(timer::close);
-    this.disk = new NodeTimer("leasehold-" + config.nodeId() + "-disk", supervisor::abort);
-    opened.push(disk::close);
-    this.expiryScans = new NodeTimer("leasehold-" + config.nodeId() + "-expiry", supervisor::abort);
-    opened.push(expiryScans::close);
-    this.proposals = new ProposalThread(config.nodeId(), ticker, supervisor::abort);
+    this.ticker = ticker;
+    this.wallClock = wallClock;
+    String node = config.nodeId();
+
+    // Threads
+    this.timer = openTimer("", opened);
+    this.disk = openTimer("-disk", opened);
+    this.expiryScans = openTimer("-expiry", opened);
+    this.proposals = new ProposalThread(node, ticker, supervisor::abort);
     proposals.start();
     opened.push(proposals::close);
-    SnapshotSchedule snapshotSchedule =
-        new SnapshotSchedule(config.snapshotLogBytes(), SNAPSHOT_INTERVAL, ticker);
-    RaftPeerId self = directory.identity().peer();
-    this.ratisMeters = MicrometerRegistries.retainGlobally(self.toString());
+
+    // Peers
+    String self = directory.identity().peer().toString();
+    this.ratisMeters = MicrometerRegistries.retainGlobally(self);
     opened.push(ratisMeters::close);
-    this.refusals = new RefusalLog(config.nodeId(), ticker);
+    this.routes = new Routes(ticker);
+    this.refusals = new RefusalLog(node, ticker);
     this.addresses = new AddressBook(this::groupMembers);
-    this.tls =
-        config
-            .tls()
-            .map(files ->
-                MemberTls.open(
-                    config, files, addresses, refusals::serverRejected, ticker, wallClock));
-    tls.ifPresent(own -> opened.push(own::close));
-    MemberChannels channels =
+    this.tls = openTls(opened);
+    this.channels =
         new MemberChannels(
-            self.toString(), Optional.of(config.self()), tls.map(MemberTls::forCalling), routes);
-    Function<Member, MemberLink> connect =
-        member -> {
-          addresses.add(member);
-          return new MemberLink(member, channels, ticker, timer);
-        };
-    this.roster = new Roster(config, self, directory.identity()::addressOf, connect);
+            self, Optional.of(config.self()), tls.map(MemberTls::forCalling), routes);
+    this.roster =
+        new Roster(
+            config, directory.identity().peer(), directory.identity()::addressOf, this::connect);
     opened.push(roster::close);
     this.successors = new Successors(roster, timer);
     this.local = new LocalServer(roster::peer, proposals, this::isGateOpen);
     directory.logEvents().useTerm(local::term);
     this.ratisThreads = new RatisThreads(local);
-    PauseDetector pauses = new PauseDetector(config.nodeId(), ticker);
-    this.membership =
-        new Membership(
-            config,
-            directory,
-            local,
-            roster,
-            routes,
-            timers,
-            pauses,
-            new HolderWait(directory.identity().origin(), wallClock, ticker),
-            ticker,
-            timer,
-            wallClock,
-            this::condition,
-            new MemberEvents());
-    Limits limits = Limits.DEFAULT;
-    BatchCodec batches = new BatchCodec(limits);
-    this.stateMachine =
-        new LeaseStateMachine(
-            directory,
-            new LeaseMachine(limits),
-            batches,
-            local,
-            ticker,
-            wallClock,
-            config.fencingTokenFloor(),
-            this::events);
+    this.pauses = new PauseDetector(node, ticker);
+    this.membership = newMembership();
+
+    // The log and the table
+    BatchCodec batches = new BatchCodec(Limits.DEFAULT);
     ForwardedProposals forwarded = new ForwardedProposals(ticker);
+    this.watchers = new WatchHub(supervisor::abort);
+    this.stateMachine = newStateMachine(batches);
     this.proposer =
-        new Proposer(
-            config.nodeId(), directory.identity()::groupId, local, roster, batches, forwarded);
+        new Proposer(node, directory.identity()::groupId, local, roster, batches, forwarded);
+    this.appenders = newAppenders();
+    CommitRequests commits = new CommitRequests(local::hasCommitted, proposer::queryLeader, timer);
+    this.reads = new ReplicaReads(config, stateMachine::reader, commits, timer);
+    this.snapshotSchedule =
+        new SnapshotSchedule(config.snapshotLogBytes(), SNAPSHOT_INTERVAL, ticker);
+    this.snapshots = newSnapshotTaker();
+
+    // Clients and operators
     QuorumGuard guard = new QuorumGuard(checkMembers, ticker, timer);
     this.operations = new Operations(config, local, roster, proposer, guard, ticker, timer);
     this.memberCalls = new MemberCalls(channels, membership::clientAddress);
     this.accounts =
         new Accounts(
             config.clients(), stateMachine::appliedState, new Overload(this::commitTime, ticker));
-    this.clientUsage = new ClientUsage(config.nodeId(), accounts, roster::members, memberCalls);
-    this.usage = new UsageMonitor(config.nodeId(), accounts, clientUsage::ofCluster, ticker);
-    this.membershipChange =
-        new MembershipChange(
-            membership,
-            local,
-            roster,
-            operations,
-            guard,
-            new JoinCheck(config, membership, roster, timer),
-            new ServingCheck(memberCalls, ticker, timer)::await,
-            ticker,
-            timer);
-    Optional<AutoReplacement> autoReplacement =
+    this.clientUsage = new ClientUsage(node, accounts, roster::members, memberCalls);
+    this.usage = new UsageMonitor(node, accounts, clientUsage::ofCluster, ticker);
+    this.membershipChange = newMembershipChange(guard);
+
+    // Checks and events
+    ElectionTrigger elections = new ElectionTrigger(local, roster::peer, timers);
+    Checks checks = newChecks(elections);
+    this.leaderChecks = newLeaderChecks(elections, forwarded);
+    this.report = newReport(checks, closing, closed);
+    LeaderAnnouncer leader = new LeaderAnnouncer(node, report::leader, this::leaderChanged);
+    GateOpener gate = newGateOpener(leader);
+    this.events = newEvents(checks, leader, gate, stop);
+    this.monitor = newMonitor(checks, leader, gate, closed);
+  }
+
+  /** The components that only the report, the events and the monitor use. */
+  private record Checks(
+      ExpiryLog expiryLog,
+      ExpiryProposer expiry,
+      StalledExpiryWarning stalledExpiry,
+      DiskChecks disk,
+      PeerNetwork network,
+      Reconnector reconnector,
+      BlockedServerWarning blocked) {}
+
+  // The constructor's steps. Each reads the fields that the constructor has assigned before it.
+
+  private NodeTimer openTimer(String suffix, Deque<Runnable> opened) {
+    NodeTimer thread = new NodeTimer("leasehold-" + config.nodeId() + suffix, supervisor::abort);
+    opened.push(thread::close);
+    return thread;
+  }
+
+  private Optional<MemberTls> openTls(Deque<Runnable> opened) {
+    Optional<MemberTls> own =
         config
-            .autoReplaceAfter()
-            .map(delay ->
-                new AutoReplacement(
-                    config.nodeId(),
-                    delay,
-                    membership,
-                    local,
-                    roster,
-                    membershipChange,
-                    ticker,
-                    timer));
-    CommitRequests commits = new CommitRequests(local::hasCommitted, proposer::queryLeader, timer);
-    this.reads = new ReplicaReads(config, stateMachine::reader, commits, timer);
-    this.snapshots =
-        new SnapshotTaker(
-            config.nodeId(),
-            stateMachine::table,
-            stateMachine.snapshots(),
-            snapshotSchedule,
-            local,
-            stateMachine.fatalErrors()::fail,
-            timer);
-    ExpiryLog expiryLog = new ExpiryLog(config.nodeId());
+            .tls()
+            .map(files ->
+                MemberTls.open(
+                    config, files, addresses, refusals::serverRejected, ticker, wallClock));
+    own.ifPresent(it -> opened.push(it::close));
+    return own;
+  }
+
+  private Membership newMembership() {
+    return new Membership(
+        config,
+        directory,
+        local,
+        roster,
+        routes,
+        timers,
+        pauses,
+        new HolderWait(directory.identity().origin(), wallClock, ticker),
+        ticker,
+        timer,
+        wallClock,
+        this::condition,
+        new MemberEvents());
+  }
+
+  private LeaseStateMachine newStateMachine(BatchCodec batches) {
+    return new LeaseStateMachine(
+        directory,
+        new LeaseMachine(Limits.DEFAULT),
+        batches,
+        local,
+        ticker,
+        wallClock,
+        config.fencingTokenFloor(),
+        this::events);
+  }
+
+  private LogAppenders newAppenders() {
+    // A leader with a corrupt log cannot catch followers up, so it must stop.
+    return new LogAppenders(
+        new UnreadableLog(
+            ticker,
+            e -> stateMachine.fatalErrors().failPermanently("this member cannot read its log", e)),
+        timers,
+        () -> quorumSyncTime,
+        peer -> routes.target(Member.at(PeerIdentity.nameOf(peer.getId()), peer.getAddress())),
+        new FormatTags(),
+        supervisor::abort);
+  }
+
+  private SnapshotTaker newSnapshotTaker() {
+    return new SnapshotTaker(
+        config.nodeId(),
+        stateMachine::table,
+        stateMachine.snapshots(),
+        snapshotSchedule,
+        local,
+        stateMachine.fatalErrors()::fail,
+        timer);
+  }
+
+  private MembershipChange newMembershipChange(QuorumGuard guard) {
+    return new MembershipChange(
+        membership,
+        local,
+        roster,
+        operations,
+        guard,
+        new JoinCheck(config, membership, roster, timer),
+        new ServingCheck(memberCalls, ticker, timer)::await,
+        ticker,
+        timer);
+  }
+
+  private Checks newChecks(ElectionTrigger elections) {
+    String node = config.nodeId();
     ExpiryTable expiryTable =
         new ExpiryTable(
             stateMachine::table,
             e -> stateMachine.fatalErrors().fail("this member cannot read its table", e));
     ExpiryProposer expiry =
         new ExpiryProposer(stateMachine.clock(), expiryTable, proposer::proposeHere, expiryScans);
-    StalledExpiryWarning stalledExpiry =
-        new StalledExpiryWarning(config.nodeId(), stateMachine.clock(), expiry, this::canCommit);
-    // A leader with a corrupt log cannot catch followers up, so it must stop.
-    this.appenders =
-        new LogAppenders(
-            new UnreadableLog(
-                ticker,
-                e ->
-                    stateMachine
-                        .fatalErrors()
-                        .failPermanently("this member cannot read its log", e)),
-            timers,
-            () -> quorumSyncTime,
-            peer -> routes.target(Member.at(PeerIdentity.nameOf(peer.getId()), peer.getAddress())),
-            new FormatTags(),
-            supervisor::abort);
-    ElectionTrigger elections = new ElectionTrigger(local, roster::peer, timers);
-    DiskChecks diskChecks =
+    PeerNetwork network =
+        new PeerNetwork(node, local, roster, channels, membership.polls(), timers, appenders);
+    return new Checks(
+        new ExpiryLog(node),
+        expiry,
+        new StalledExpiryWarning(node, stateMachine.clock(), expiry, this::canCommit),
         DiskChecks.of(
             config,
             directory,
@@ -309,112 +352,135 @@ final class ReplicaParts {
             membership.polls(),
             snapshots,
             elections,
-            ticker);
-    this.leaderChecks =
-        new LeaderChecks(
-            config,
-            local,
-            roster,
-            routes,
-            timers,
-            elections,
-            proposer,
-            forwarded,
-            membership.polls(),
-            this::commitTimeAtOwnDisk,
-            ticker,
-            timer);
-    PeerNetwork network =
-        new PeerNetwork(
-            config.nodeId(), local, roster, channels, membership.polls(), timers, appenders);
-    Reconnector reconnector = network.reconnector(local, ticker, timer);
-    BlockedServerWarning blocked =
-        new BlockedServerWarning(config.nodeId(), local::checkBlocked, local::flushedIndex);
-    this.report =
-        new ReplicaReport(
-            config,
-            local,
-            stateMachine,
-            roster,
-            membership,
-            routes,
-            reconnector,
-            diskChecks.stalls(),
-            diskChecks.missingFiles(),
-            blocked,
-            stalledExpiry,
-            leaderChecks.slowLeader,
-            diskChecks.syncTimes(),
-            tls,
-            snapshotSchedule,
-            snapshots,
-            new DiskMeasure(config.nodeId(), directory, ticker),
-            usage,
-            supervisor,
-            closing,
-            closed);
+            ticker),
+        network,
+        network.reconnector(local, ticker, timer),
+        new BlockedServerWarning(node, local::checkBlocked, local::flushedIndex));
+  }
+
+  private LeaderChecks newLeaderChecks(ElectionTrigger elections, ForwardedProposals forwarded) {
+    return new LeaderChecks(
+        config,
+        local,
+        roster,
+        routes,
+        timers,
+        elections,
+        proposer,
+        forwarded,
+        membership.polls(),
+        this::commitTimeAtOwnDisk,
+        ticker,
+        timer);
+  }
+
+  private ReplicaReport newReport(Checks checks, BooleanSupplier closing, BooleanSupplier closed) {
+    return new ReplicaReport(
+        config,
+        local,
+        stateMachine,
+        roster,
+        membership,
+        routes,
+        checks.reconnector(),
+        checks.disk().stalls(),
+        checks.disk().missingFiles(),
+        checks.blocked(),
+        checks.stalledExpiry(),
+        leaderChecks.slowLeader,
+        checks.disk().syncTimes(),
+        tls,
+        snapshotSchedule,
+        snapshots,
+        new DiskMeasure(config.nodeId(), directory, ticker),
+        usage,
+        supervisor,
+        closing,
+        closed);
+  }
+
+  private GateOpener newGateOpener(LeaderAnnouncer leader) {
+    return new GateOpener(
+        () -> local.isReady() && !isGateOpen(),
+        stateMachine::passGate,
+        disk,
+        () -> proposer.proposeHere(LeaderStamp.OPEN_GATE).thenRun(leader::refresh));
+  }
+
+  private ReplicaEvents newEvents(
+      Checks checks, LeaderAnnouncer leader, GateOpener gate, Consumer<String> stop) {
+    return new ReplicaEvents(
+        config.nodeId(),
+        timer,
+        local,
+        stateMachine,
+        roster,
+        membership,
+        proposer,
+        appenders,
+        checks.expiry(),
+        checks.expiryLog(),
+        snapshotSchedule,
+        watchers,
+        accounts,
+        reads,
+        leader,
+        gate,
+        stop);
+  }
+
+  private ReplicaMonitor newMonitor(
+      Checks checks, LeaderAnnouncer leader, GateOpener gate, BooleanSupplier closed) {
+    BlockedServerWarning blocked = checks.blocked();
     Watchdog watchdog = new Watchdog(config, local, roster, membership, pauses, ticker);
-    String node = config.nodeId();
-    LeaderAnnouncer leader = new LeaderAnnouncer(node, report::leader, this::leaderChanged);
-    GateOpener gate =
-        new GateOpener(
-            () -> local.isReady() && !isGateOpen(),
-            stateMachine::passGate,
-            disk,
-            () -> proposer.proposeHere(LeaderStamp.OPEN_GATE).thenRun(leader::refresh));
-    this.events =
-        new ReplicaEvents(
-            node,
-            timer,
-            local,
-            stateMachine,
-            roster,
-            membership,
-            proposer,
-            appenders,
-            expiry,
-            expiryLog,
-            snapshotSchedule,
-            watchers,
-            accounts,
-            reads,
-            leader,
-            gate,
-            stop);
-    this.monitor =
-        new ReplicaMonitor(
-            directory,
-            local,
-            stateMachine,
-            membership,
-            expiryLog,
-            leader,
-            diskChecks.missingFiles(),
-            List.of(
-                () -> pauses.tick(leasesInUse()),
-                () -> tls.ifPresent(MemberTls::tick),
-                LoopbackWarning.of(config, ticker)::tick,
-                proposals::tick,
-                expiry::tick,
-                stalledExpiry::tick),
-            List.of(
-                blocked.unlessBlocked(watchdog::tick),
-                blocked.unlessBlocked(
-                    new ReplicationCheck(node, local, roster, appenders::replicatesTo)::tick),
-                diskChecks.stalls()::tick,
-                blocked.unlessBlocked(leaderChecks.fitness::tick),
-                blocked::tick,
-                leaderChecks.slowLeader::tick,
-                diskChecks.corruption()::tick,
-                this::watchMembers,
-                network::tick,
-                reconnector::tick,
-                membership.polls()::tick,
-                () -> autoReplacement.ifPresent(AutoReplacement::tick),
-                gate::tick,
-                usage::tick,
-                snapshots::tick),
-            closed);
+    ReplicationCheck replication =
+        new ReplicationCheck(config.nodeId(), local, roster, appenders::replicatesTo);
+    Optional<AutoReplacement> autoReplacement =
+        config.autoReplaceAfter().map(this::newAutoReplacement);
+    return new ReplicaMonitor(
+        directory,
+        local,
+        stateMachine,
+        membership,
+        checks.expiryLog(),
+        leader,
+        checks.disk().missingFiles(),
+        List.of(
+            () -> pauses.tick(leasesInUse()),
+            () -> tls.ifPresent(MemberTls::tick),
+            LoopbackWarning.of(config, ticker)::tick,
+            proposals::tick,
+            checks.expiry()::tick,
+            checks.stalledExpiry()::tick),
+        List.of(
+            blocked.unlessBlocked(watchdog::tick),
+            blocked.unlessBlocked(replication::tick),
+            checks.disk().stalls()::tick,
+            blocked.unlessBlocked(leaderChecks.fitness::tick),
+            blocked::tick,
+            leaderChecks.slowLeader::tick,
+            checks.disk().corruption()::tick,
+            this::watchMembers,
+            checks.network()::tick,
+            checks.reconnector()::tick,
+            membership.polls()::tick,
+            () -> autoReplacement.ifPresent(AutoReplacement::tick),
+            gate::tick,
+            usage::tick,
+            snapshots::tick),
+        closed);
+  }
+
+  private AutoReplacement newAutoReplacement(Duration delay) {
+    return new AutoReplacement(
+        config.nodeId(), delay, membership, local, roster, membershipChange, ticker, timer);
+  }
+
+  // What the components call
+
+  private MemberLink connect(Member member) {
+    addresses.add(member);
+    return new MemberLink(member, channels, ticker, timer);
   }
 
   /**
@@ -485,7 +551,7 @@ final class ReplicaParts {
     }
   }
 
-  ReplicaBackup newBackups(Clock wallClock) {
+  ReplicaBackup newBackups() {
     return new ReplicaBackup(
         config,
         directory,
@@ -524,7 +590,7 @@ final class ReplicaParts {
   }
 
   /** Builds the Raft server, which the caller must start and close. */
-  RaftServer newServer(Ticker ticker, ServerServiceDefinition admin) throws IOException {
+  RaftServer newServer(ServerServiceDefinition admin) throws IOException {
     NodeIdentity identity = directory.identity();
     CallerGuard callers =
         new CallerGuard(
