@@ -15,7 +15,6 @@ import io.leasehold.raft.internal.session.TimedSession;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Reply;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -121,10 +120,11 @@ final class RaftTimedLease implements TimedLease {
 
   private CompletionStage<Boolean> acquireIn(TimedSession session, Duration ttl, PendingCall call) {
     long sentNanos = runtime.nowNanos();
+    Command acquire = acquireCommand(ttl, 1, false);
     return session
-        .send(List.of(acquireCommand(ttl, 1, false)))
+        .send(acquire)
         .thenCompose(replies -> {
-          Reply reply = replies.isEmpty() ? null : replies.getFirst();
+          Reply reply = replies.get(acquire);
           if (reply instanceof Reply.Granted granted
               && call.isAwaited()
               && isWithin(ttl, sentNanos)) {
@@ -160,9 +160,9 @@ final class RaftTimedLease implements TimedLease {
     call.mayTakeEffect();
     long sentNanos = runtime.nowNanos();
     return held.session()
-        .send(List.of(new Command.Confirm(name, held.token())))
+        .send(new Command.Confirm(name, held.token()))
         .thenCompose(replies ->
-            replies.contains(new Reply.Confirmed())
+            replies.containsValue(new Reply.Confirmed())
                 ? confirmed(ttl, sentNanos, call)
                 : completedFuture(false));
   }
@@ -192,25 +192,26 @@ final class RaftTimedLease implements TimedLease {
       TimedSession session, TimedGrant held, Duration ttl, PendingCall call) {
     long sentNanos = runtime.nowNanos();
     // The probe shows, within the same log entry, whether the old grant still exists.
+    Command probe = acquireCommand(ttl, 1, false);
+    Command reclaim = acquireCommand(ttl, 2, true);
     return session
-        .send(List.of(acquireCommand(ttl, 1, false), acquireCommand(ttl, 2, true)))
+        .send(probe, reclaim)
         .thenCompose(replies -> {
           if (replies.isEmpty()) {
             call.fail("its session expired before the request arrived; retry");
             return completedFuture(false);
           }
-          Reply probe = replies.getFirst();
-          Reply reclaim = replies.getLast();
           boolean wasHeld =
-              probe instanceof Reply.HeldByOther before && before.token() == held.token();
-          if (wasHeld && reclaim instanceof Reply.Granted granted) {
+              replies.get(probe) instanceof Reply.HeldByOther before
+                  && before.token() == held.token();
+          if (wasHeld && replies.get(reclaim) instanceof Reply.Granted granted) {
             calls.closeEmpty(held.session());
             grant = new TimedGrant(session, granted.token(), ttl);
             return confirmed(ttl, sentNanos, call);
           }
-          if (wasHeld || probe instanceof Reply.Refused) {
+          if (wasHeld || replies.get(probe) instanceof Reply.Refused) {
             // The old grant may still guard running work, so it must keep its expiry.
-            call.reject(reasonFor(reclaim));
+            call.reject(reasonFor(replies.get(reclaim)));
             return discard(session);
           }
           var _ = dropGrant();
@@ -218,7 +219,7 @@ final class RaftTimedLease implements TimedLease {
         });
   }
 
-  private static String reasonFor(Reply failedReclaim) {
+  private static String reasonFor(@Nullable Reply failedReclaim) {
     return failedReclaim instanceof Reply.Refused refused
         ? refused.reason()
         : "the lease was acquired under another client identity; it keeps its expiry";

@@ -1,5 +1,7 @@
 package io.leasehold.raft.internal.session;
 
+import static java.util.stream.Collectors.toUnmodifiableMap;
+
 import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
@@ -13,9 +15,11 @@ import io.leasehold.store.core.SessionId;
 import io.leasehold.store.protocol.ProposeException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
 /**
  * A store session for one timed lease. It sends no heartbeats, so the lease expires one TTL after
@@ -82,15 +86,23 @@ public final class TimedSession {
   /**
    * Sends a batch, retrying until the store responds or the provider closes.
    *
-   * @return one reply per command; none if the session has expired
+   * @param commands must differ from each other
+   * @return the reply to each command; empty if the session has expired
    */
-  public CompletableFuture<List<Reply>> send(List<Command> commands) {
-    return request(commands, () -> true).thenApply(BatchReply::replies);
+  public CompletableFuture<Map<Command, Reply>> send(Command... commands) {
+    List<Command> sent = List.of(commands);
+    return request(sent, () -> true).thenApply(batch -> byCommand(sent, batch.replies()));
+  }
+
+  private static Map<Command, Reply> byCommand(List<Command> commands, List<Reply> replies) {
+    return IntStream.range(0, replies.size())
+        .boxed()
+        .collect(toUnmodifiableMap(commands::get, replies::get));
   }
 
   /** Ends the session and releases its lease. */
   public CompletableFuture<?> close() {
-    return send(List.of(new Command.CloseSession()));
+    return send(new Command.CloseSession());
   }
 
   private CompletableFuture<BatchReply> request(List<Command> commands, BooleanSupplier wanted) {
