@@ -93,7 +93,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
             closing::get,
             closed::get,
             opened);
-    this.backups = parts.newBackups(wallClock);
+    this.backups = parts.newBackups();
     this.backupSender = new BackupSender(config.nodeId(), directory::unfinishedBackup);
     this.combiner =
         new Combiner(
@@ -112,8 +112,7 @@ public final class Replica implements LeaseStore, AutoCloseable {
             parts.report::pollQuorum,
             parts.timer);
     // Build the server after every step that can fail, because it cannot be closed until it starts.
-    this.server =
-        parts.newServer(ticker, new AdminService(config.nodeId(), administration).forMembers());
+    this.server = parts.newServer(new AdminService(config.nodeId(), administration).forMembers());
     this.shutdown = parts.newShutdown(server, ratisGlobals);
   }
 
@@ -374,13 +373,6 @@ public final class Replica implements LeaseStore, AutoCloseable {
   }
 
   @Override
-  public CompletionStage<Void> awaitGate() {
-    return parts.stateMachine.isGateOpen()
-        ? CompletableFuture.completedFuture(null)
-        : serving(parts.gate::await);
-  }
-
-  @Override
   public CompletionStage<TableDigest> digestAt(long index) {
     return callOnPlatform(() -> parts.reads.digestAt(index));
   }
@@ -432,7 +424,6 @@ public final class Replica implements LeaseStore, AutoCloseable {
         try {
           shutdown.close();
         } finally {
-          parts.gate.close();
           administration.close();
         }
       }
