@@ -5,20 +5,12 @@ import static java.util.Objects.requireNonNull;
 import io.leasehold.Lease;
 import io.leasehold.LeaseException;
 import io.leasehold.LeaseSettings;
+import io.leasehold.internal.provider.GatedLease;
 import io.leasehold.internal.provider.LockGate;
 import io.leasehold.internal.provider.LockGate.Hold;
-import io.leasehold.internal.provider.Lockable;
-import io.leasehold.internal.provider.ReleaseAfterWork;
 import io.leasehold.internal.provider.TransactionCheck;
-import java.time.Duration;
-import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
@@ -60,17 +52,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaseLock implements Lock {
 
-  private static final Duration LONG_WAIT = Duration.ofDays(365);
-
   private final Lease lease;
   private final Runnable transactionCheck;
-  private final Runnable onLostGrant;
 
   /** Taken while a thread acquires or holds this instance, even after a loss. */
   private final Semaphore localPermit = new Semaphore(1, true);
 
-  /** Excludes the other instances. Entered after {@link #localPermit}. */
-  private final LockGate gate;
+  /** Excludes the other instances. Acquired after {@link #localPermit}. */
+  private final GatedLease gated;
 
   private final AtomicReference<@Nullable Hold> held = new AtomicReference<>();
 
@@ -91,9 +80,7 @@ public final class LeaseLock implements Lock {
   LeaseLock(Lease lease, Runnable transactionCheck, Runnable onLostGrant) {
     this.lease = requireNonNull(lease, "lease");
     this.transactionCheck = transactionCheck;
-    this.onLostGrant = onLostGrant;
-    lease.expireOnClose();
-    this.gate = Lockable.gateOf(lease);
+    this.gated = new GatedLease(lease, onLostGrant);
   }
 
   /**
@@ -107,18 +94,7 @@ public final class LeaseLock implements Lock {
   public void lock() {
     transactionCheck.run();
     localPermit.acquireUninterruptibly();
-    boolean entered = false;
-    boolean locked = false;
-    try {
-      entered = enterUninterruptibly();
-      while (entered && !locked) {
-        locked = recordGrant(join(lease.acquire(LONG_WAIT)));
-      }
-    } finally {
-      if (!locked) {
-        leave(entered);
-      }
-    }
+    var _ = take(gated::acquireUninterruptibly);
   }
 
   /**
@@ -133,18 +109,7 @@ public final class LeaseLock implements Lock {
   public void lockInterruptibly() throws InterruptedException {
     transactionCheck.run();
     localPermit.acquire();
-    boolean entered = false;
-    boolean locked = false;
-    try {
-      entered = gate.enter(lease, LockGate.FOREVER);
-      while (entered && !locked) {
-        locked = recordGrant(await(lease.acquire(LONG_WAIT), Long.MAX_VALUE));
-      }
-    } finally {
-      if (!locked) {
-        leave(entered);
-      }
-    }
+    var _ = take(() -> gated.acquire(LockGate.FOREVER, /* strict= */ true));
   }
 
   /**
@@ -158,20 +123,7 @@ public final class LeaseLock implements Lock {
   @Override
   public boolean tryLock() {
     transactionCheck.run();
-    if (!localPermit.tryAcquire()) {
-      return false;
-    }
-    boolean entered = false;
-    boolean locked = false;
-    try {
-      entered = gate.tryEnter();
-      locked = entered && recordGrant(join(lease.acquire()));
-      return locked;
-    } finally {
-      if (!locked) {
-        leave(entered);
-      }
-    }
+    return localPermit.tryAcquire() && take(gated::tryAcquire);
   }
 
   /**
@@ -195,23 +147,8 @@ public final class LeaseLock implements Lock {
     if (!localPermit.tryAcquire(time, unit)) {
       return false;
     }
-    boolean entered = false;
-    boolean locked = false;
-    try {
-      entered = gate.enter(lease, unit.toNanos(time) - (System.nanoTime() - startNanos));
-      // A grant that is lost on arrival does not end the wait.
-      boolean granted = entered;
-      while (granted && !locked) {
-        long leftNanos = unit.toNanos(time) - (System.nanoTime() - startNanos);
-        granted = leftNanos > 0 && await(lease.acquire(Duration.ofNanos(leftNanos)), leftNanos);
-        locked = recordGrant(granted);
-      }
-      return locked;
-    } finally {
-      if (!locked) {
-        leave(entered);
-      }
-    }
+    long leftNanos = unit.toNanos(time) - (System.nanoTime() - startNanos);
+    return take(() -> gated.acquire(leftNanos, /* strict= */ true));
   }
 
   /**
@@ -229,14 +166,12 @@ public final class LeaseLock implements Lock {
     if (ended == null) {
       throw notLocked();
     }
-    boolean pinned = gate.pin(ended);
     try {
-      if (!pinned || !ended.isAlive()) {
+      if (!gated.release(ended)) {
         throw new LockLostException(name(), ended.token());
       }
-      ReleaseAfterWork.start(lease).await();
     } finally {
-      leave(pinned);
+      localPermit.release();
     }
   }
 
@@ -273,80 +208,22 @@ public final class LeaseLock implements Lock {
     return current.token();
   }
 
-  /** Records the token. Returns false if the lease was not granted or is already lost. */
-  private boolean recordGrant(boolean answer) {
-    if (!answer) {
-      return false;
-    }
-    OptionalLong token = lease.fencingToken();
-    if (token.isEmpty()) {
-      onLostGrant.run();
-      return false;
-    }
-    Hold hold = new Hold(lease, token.getAsLong(), Thread.currentThread());
-    Lockable.reportLocked(lease);
-    gate.hold(hold);
-    held.set(hold);
-    return true;
+  private interface Acquire<X extends Exception> {
+    @Nullable Hold run() throws X;
   }
 
-  private boolean enterUninterruptibly() {
-    boolean interrupted = false;
+  /** The caller has the local permit. This returns it, unless the acquire gets a grant. */
+  private <X extends Exception> boolean take(Acquire<X> acquire) throws X {
+    Hold hold = null;
     try {
-      while (true) {
-        try {
-          return gate.enter(lease, LockGate.FOREVER);
-        } catch (InterruptedException _) {
-          interrupted = true;
-        }
-      }
+      hold = acquire.run();
+      held.set(hold);
+      return hold != null;
     } finally {
-      if (interrupted) {
-        Thread.currentThread().interrupt();
+      if (hold == null) {
+        localPermit.release();
       }
     }
-  }
-
-  private void leave(boolean entered) {
-    if (entered) {
-      gate.leave();
-    }
-    localPermit.release();
-  }
-
-  /** Waits for an acquire, and withdraws it on timeout or interrupt. */
-  private boolean await(CompletionStage<Boolean> stage, long limitNanos)
-      throws InterruptedException {
-    CompletableFuture<Boolean> answer = stage.toCompletableFuture();
-    try {
-      return answer.get(limitNanos, TimeUnit.NANOSECONDS);
-    } catch (ExecutionException failed) {
-      throw failure(failed.getCause());
-    } catch (TimeoutException late) {
-      return grantedBeforeCancel(answer);
-    } catch (InterruptedException interrupted) {
-      if (grantedBeforeCancel(answer)) {
-        CompletionStage<Void> unusedRelease = lease.release();
-      }
-      throw interrupted;
-    }
-  }
-
-  /** Cancels an acquire. Returns true if it had already succeeded. */
-  private static boolean grantedBeforeCancel(CompletableFuture<Boolean> answer) {
-    return !answer.cancel(false) && !answer.isCompletedExceptionally() && answer.join();
-  }
-
-  private static <T> T join(CompletionStage<T> stage) {
-    try {
-      return stage.toCompletableFuture().join();
-    } catch (CompletionException failed) {
-      throw failure(failed.getCause());
-    }
-  }
-
-  private static RuntimeException failure(@Nullable Throwable cause) {
-    return cause instanceof LeaseException known ? known : new CompletionException(cause);
   }
 
   private IllegalMonitorStateException notLocked() {

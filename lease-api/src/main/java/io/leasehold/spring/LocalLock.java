@@ -3,19 +3,15 @@ package io.leasehold.spring;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.leasehold.Lease;
+import io.leasehold.LeaseException;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
-import io.leasehold.internal.provider.LockGate;
+import io.leasehold.internal.concurrent.Futures;
+import io.leasehold.internal.provider.GatedLease;
 import io.leasehold.internal.provider.LockGate.Hold;
-import io.leasehold.internal.provider.Lockable;
-import io.leasehold.internal.provider.ReleaseAfterWork;
-import java.time.Duration;
 import java.util.ConcurrentModificationException;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.CannotAcquireLockException;
@@ -47,7 +43,7 @@ final class LocalLock {
 
   OptionalLong fencingToken() {
     Grant current = grant;
-    return current != null && current.isAlive()
+    return current != null && current.hold().isAlive()
         ? OptionalLong.of(current.hold().token())
         : OptionalLong.empty();
   }
@@ -65,11 +61,10 @@ final class LocalLock {
     }
     boolean taken = false;
     try {
-      if (mutex.getHoldCount() > 1) {
-        taken = takeAgain();
-      } else {
-        taken = enterAndAcquire(leases.lease(settings), waitNanos, sinceNanos);
-      }
+      taken =
+          mutex.getHoldCount() > 1
+              ? takeAgain()
+              : acquire(leases.lease(settings), GatedLease.leftNanos(waitNanos, sinceNanos));
       return taken;
     } finally {
       if (!taken) {
@@ -89,87 +84,34 @@ final class LocalLock {
   }
 
   /** The gate excludes the locks of other registries with the same provider, name and owner. */
-  private boolean enterAndAcquire(Lease lease, long waitNanos, long sinceNanos)
-      throws InterruptedException {
-    LockGate gate = Lockable.gateOf(lease);
-    if (!gate.enter(lease, leftNanos(waitNanos, sinceNanos))) {
-      return false;
-    }
-    boolean taken = false;
+  private boolean acquire(Lease lease, long waitNanos) throws InterruptedException {
+    GatedLease gated = new GatedLease(lease, () -> {});
     try {
-      taken = acquire(lease, gate, Duration.ofNanos(leftNanos(waitNanos, sinceNanos)));
-      return taken;
-    } finally {
-      if (!taken) {
-        gate.leave();
-      }
-    }
-  }
-
-  private static long leftNanos(long waitNanos, long sinceNanos) {
-    return waitNanos == LockGate.FOREVER
-        ? waitNanos
-        : waitNanos - Math.min(waitNanos, System.nanoTime() - sinceNanos);
-  }
-
-  private boolean acquire(Lease lease, LockGate gate, Duration maxWait)
-      throws InterruptedException {
-    // Do not release the lease when the provider closes: this thread may still be using the lock.
-    lease.expireOnClose();
-    CompletableFuture<Boolean> asked = lease.acquire(maxWait).toCompletableFuture();
-    try {
-      if (!asked.get()) {
-        return false;
-      }
-    } catch (InterruptedException e) {
-      undo(asked, lease);
-      throw e;
-    } catch (ExecutionException e) {
-      throw new CannotAcquireLockException(failed("be acquired", e), e.getCause());
-    }
-    long token =
-        lease
-            .fencingToken()
-            .orElseThrow(() ->
-                new CannotAcquireLockException(
-                    "Lock '" + name + "' was lost immediately after it was granted"));
-    Hold hold = new Hold(lease, token, Thread.currentThread());
-    Lockable.reportLocked(lease);
-    grant = new Grant(gate, hold);
-    gate.hold(hold);
-    return true;
-  }
-
-  /** Withdraws an acquire, or releases the lease if the acquire has already completed. */
-  private static void undo(CompletableFuture<Boolean> asked, Lease lease) {
-    if (!asked.cancel(true)) {
-      var unusedReleased = lease.release(); // not awaited, since the thread was interrupted
+      Hold hold = gated.acquire(waitNanos, /* strict= */ false);
+      grant = hold == null ? null : new Grant(gated, hold);
+      return hold != null;
+    } catch (LeaseException | CompletionException e) {
+      throw new CannotAcquireLockException(failed("be acquired", e), Futures.unwrap(e));
     }
   }
 
   /** Asks the store whether the lease is still held. */
   void confirm() {
     Grant held = current();
-    if (held.gate().pin(held.hold())) {
-      try {
-        if (held.isAlive() && await(held.lease().acquire(), "be confirmed") && !held.isAlive()) {
-          // The lease was lost, and the confirmation obtained a new, unwanted grant.
-          var unusedReleased = held.lease().release();
-        }
-      } finally {
-        held.gate().hold(held.hold());
-      }
-    }
-    if (!held.isAlive()) {
+    held.lease().ifAlive(held.hold(), () -> acquireAgain(held.hold()));
+    if (!held.hold().isAlive()) {
       throw new IllegalStateException("Lock '" + name + "' was lost");
     }
   }
 
-  private <T> T await(CompletionStage<T> response, String what) {
+  private void acquireAgain(Hold hold) {
     try {
-      return response.toCompletableFuture().join();
+      if (hold.lease().acquire().toCompletableFuture().join() && !hold.isAlive()) {
+        // The lease was lost, and the confirmation obtained a new, unwanted grant.
+        var unusedReleased = hold.lease().release();
+      }
     } catch (CompletionException e) {
-      throw new DataAccessResourceFailureException(failed(what, e), e.getCause());
+      throw new DataAccessResourceFailureException(failed("be confirmed", e), e.getCause());
     }
   }
 
@@ -186,17 +128,9 @@ final class LocalLock {
 
   private void release(Grant held) {
     grant = null;
-    boolean pinned = held.gate().pin(held.hold());
-    try {
-      if (!pinned || !held.isAlive()) {
-        throw new ConcurrentModificationException(
-            "Lock '" + name + "' was lost before it was unlocked; another holder may have had it");
-      }
-      ReleaseAfterWork.start(held.lease()).await();
-    } finally {
-      if (pinned) {
-        held.gate().leave();
-      }
+    if (!held.lease().release(held.hold())) {
+      throw new ConcurrentModificationException(
+          "Lock '" + name + "' was lost before it was unlocked; another holder may have had it");
     }
   }
 
@@ -209,20 +143,9 @@ final class LocalLock {
   }
 
   private String failed(String what, Exception failure) {
-    Throwable cause = failure.getCause();
-    return "Lock '%s' could not %s: %s"
-        .formatted(name, what, cause == null ? failure : cause.getMessage());
+    return "Lock '%s' could not %s: %s".formatted(name, what, Futures.unwrap(failure).getMessage());
   }
 
   /** One grant of the lease. */
-  private record Grant(LockGate gate, Hold hold) {
-
-    Lease lease() {
-      return hold.lease();
-    }
-
-    boolean isAlive() {
-      return hold.isAlive();
-    }
-  }
+  private record Grant(GatedLease lease, Hold hold) {}
 }

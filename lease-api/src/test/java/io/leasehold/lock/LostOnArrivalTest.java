@@ -9,11 +9,16 @@ import io.leasehold.Lease;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
+import io.leasehold.spring.FencedLock;
+import io.leasehold.spring.LeaseLockRegistry;
 import java.time.Duration;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.dao.CannotAcquireLockException;
 
 /** A grant that ends before its caller has seen it is not a timeout. */
 final class LostOnArrivalTest {
@@ -24,13 +29,7 @@ final class LostOnArrivalTest {
   @ParameterizedTest
   @CsvSource({"PT0S, acquire", "PT1M, acquire", "PT1M, fencingToken"})
   void scopeWhoseProviderClosesIsUnavailable(Duration maxWait, String closesAfter) {
-    LeaseProvider closing =
-        proxy(
-            LeaseProvider.class,
-            (_, method, arguments) ->
-                method.getName().equals("lease")
-                    ? onceAfter(closesAfter, node.lease((LeaseSettings) arguments[0]), node::close)
-                    : method.invoke(node, arguments));
+    LeaseProvider closing = decorated(lease -> onceAfter(closesAfter, lease, node::close));
 
     assertThatThrownBy(() -> LeaseScope.acquire(closing, "printer", RecipeFixture.TTL, maxWait))
         .isInstanceOf(LeaseUnavailableException.class);
@@ -51,6 +50,47 @@ final class LostOnArrivalTest {
 
     assertThat(lock.tryLock(1, MINUTES)).isTrue();
     assertThat(lock.checkAlive()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, Long.MAX_VALUE})
+  void registryLockAcquiresAgain(long minutes) throws Exception {
+    FencedLock lock = registryLock(lease -> onceAfter("acquire", lease, lease::release));
+
+    assertThat(lock.tryLock(minutes, MINUTES)).isTrue();
+    assertThat(lock.checkAlive()).isTrue();
+  }
+
+  @Test
+  void singleAttemptIsNotRepeated() {
+    UnaryOperator<Lease> losing = lease -> onceAfter("acquire", lease, lease::release);
+
+    assertThat(new LeaseLock(losing.apply(printer())).tryLock()).isFalse();
+    assertThat(registryLock(losing).tryLock()).isFalse();
+    assertThat(new LeaseLock(printer()).tryLock()).isTrue();
+  }
+
+  @Test
+  void registryLockWhoseProviderClosesIsUnavailable() {
+    FencedLock lock = registryLock(lease -> onceAfter("acquire", lease, node::close));
+
+    assertThatThrownBy(lock::lock)
+        .isInstanceOf(CannotAcquireLockException.class)
+        .hasCauseInstanceOf(LeaseUnavailableException.class);
+  }
+
+  private FencedLock registryLock(UnaryOperator<Lease> decorator) {
+    return new LeaseLockRegistry(decorated(decorator), RecipeFixture.settings("printer"))
+        .obtain("");
+  }
+
+  private LeaseProvider decorated(UnaryOperator<Lease> decorator) {
+    return proxy(
+        LeaseProvider.class,
+        (_, method, arguments) ->
+            method.getName().equals("lease")
+                ? decorator.apply(node.lease((LeaseSettings) arguments[0]))
+                : method.invoke(node, arguments));
   }
 
   private Lease printer() {

@@ -376,6 +376,22 @@ final class LeaseLockRegistryTest {
   }
 
   @Test
+  void releaseThroughAnotherHandleDoesNotEndAWait() throws Exception {
+    other.lock();
+    AnotherThread<Boolean> taking =
+        onAnotherThread(() -> {
+          lock.lock();
+          return lock.checkAlive();
+        });
+    awaitWaiter();
+
+    assertThat(cluster.node("n1").lease(SETTINGS.withName(LEASE)).release()).succeedsWithin(TTL);
+    other.unlock();
+
+    assertThat(taking.get()).as("lock() returned with the lease").isTrue();
+  }
+
+  @Test
   void lockTimesOutOnAnUnresponsiveStore() throws Exception {
     cluster.disconnect("n1");
     AnotherThread<Exception> taking =
