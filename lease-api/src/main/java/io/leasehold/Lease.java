@@ -57,6 +57,7 @@ public interface Lease {
    * leaves the queue, and releases the lease if it was already granted. An attempt shared by
    * several calls is withdrawn when the last of them is cancelled. Cancelling or timing out a
    * derived stage cancels a pending acquire too, unless another stage or thread waits for it.
+   * Ending a {@linkplain java.util.concurrent.CompletableFuture#copy() copy} cancels nothing.
    *
    * @param maxWait the maximum time in the queue; zero is the same as {@link #acquire()}
    * @return the same results as {@link #acquire()}; {@code false} once {@code maxWait} has elapsed

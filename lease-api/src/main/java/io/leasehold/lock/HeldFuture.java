@@ -20,7 +20,7 @@ final class HeldFuture<T extends HeldLease> extends GrantFuture<T> {
    * Returns a copy of an action's stage. Ending the copy skips the action only before the grant.
    */
   private <U> CompletableFuture<U> shielded(CompletableFuture<U> stage) {
-    CompletableFuture<U> copy = stage.copy();
+    CompletableFuture<U> copy = stage.thenApply(value -> value); // copy() would keep the request
     if (copy instanceof GrantFuture<U> early) {
       early.whenEnded(() -> {
         withdrawIfAbandoned();

@@ -141,6 +141,16 @@ public interface QueueRules {
 
     assertThat(scene.isHeld(N1)).isFalse();
     assertThat(waiter.checkAlive()).isFalse();
+
+    assertThat(scene.acquired(holder)).isTrue();
+    result = scene.queued(waiter, 1);
+    result.copy().complete(false);
+    result.copy().cancel(true);
+    scene.release(holder);
+    scene.until("the wait ends", result::isDone);
+
+    assertThat(result).as("the end of a copy keeps the wait").isCompletedWithValue(true);
+    assertThat(waiter.checkAlive()).isTrue();
   }
 
   /** cases.md, 41, 57: the grant and the cancellation may occur in either order. */

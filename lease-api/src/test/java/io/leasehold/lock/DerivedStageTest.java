@@ -64,7 +64,12 @@ final class DerivedStageTest {
             request -> request.thenApply(this::work).complete("fallback"),
             request -> request.thenApply(this::work).thenRun(() -> {}).cancel(false),
             request -> request.orTimeout(1, DAYS).thenApply(this::work).cancel(false),
-            request -> request.copy().completeOnTimeout(null, 1, DAYS).copy().cancel(false),
+            request ->
+                request
+                    .thenRun(() -> {})
+                    .completeOnTimeout(null, 1, DAYS)
+                    .thenRun(() -> {})
+                    .cancel(false),
             request -> request.thenRun(() -> {}).completeAsync(() -> null, Runnable::run).join(),
             request -> {
               CompletableFuture<Void> timer = new CompletableFuture<>();
@@ -78,6 +83,44 @@ final class DerivedStageTest {
     }
     holder.close();
     assertThat(worked).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void noWayToEndACopyWithdrawsTheRequest(Recipe recipe) {
+    List<Function<CompletableFuture<? extends HeldLease>, CompletableFuture<?>>> ways =
+        List.of(
+            request -> request.copy().completeOnTimeout(null, 1, MILLISECONDS),
+            request -> request.copy().orTimeout(1, MILLISECONDS),
+            request -> request.copy().thenRun(() -> {}).orTimeout(1, MILLISECONDS),
+            request -> request.thenRun(() -> {}).copy().orTimeout(1, MILLISECONDS),
+            request -> request.thenApply(held -> held).copy().orTimeout(1, MILLISECONDS));
+
+    for (var way : ways) {
+      HeldLease holder = holder(recipe);
+      var request = request(recipe);
+
+      await().until(way.apply(request)::isDone);
+      holder.close();
+      fixture.time.advance(RecipeFixture.TTL);
+
+      assertThat(request).as("way %s", ways.indexOf(way)).isCompleted();
+      granted(request).close();
+    }
+  }
+
+  @Test
+  void endOfTheOriginalWithdrawsTheRequestAndFailsItsCopy() {
+    HeldLease holder = holder(Recipe.SCOPE);
+    var result = request(Recipe.SCOPE).thenApply(this::work);
+    var copy = result.copy();
+
+    result.cancel(false);
+    holder.close();
+
+    assertThat(copy).isCompletedExceptionally();
+    assertThat(worked).isEmpty();
+    assertThat(fixture.stored()).isEmpty();
   }
 
   @Test
@@ -98,6 +141,7 @@ final class DerivedStageTest {
         List.of(
             request -> request.thenRun(() -> {}),
             CompletableFuture::allOf,
+            CompletableFuture::copy,
             request -> completedFuture(null).thenCompose(_ -> request),
             request -> request.minimalCompletionStage().toCompletableFuture());
 

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The JDK does not pass a cancellation upstream, but creates each derived stage through {@link
  * #newIncompleteFuture}. The request and those stages form a tree. Other dependents, such as a
- * blocked thread or {@link CompletableFuture#allOf}, are known only by their number, and keep the
- * request.
+ * blocked thread, a {@link #copy} or {@link CompletableFuture#allOf}, are known only by their
+ * number, and keep the request.
  */
 public class GrantFuture<T> extends CompletableFuture<T> {
 
@@ -63,6 +63,12 @@ public class GrantFuture<T> extends CompletableFuture<T> {
     stage.whenEnded(request::withdrawIfAbandoned);
     derived.add(stage);
     return stage;
+  }
+
+  /** Returns a dependent outside the tree, because the end of a copy must not affect its source. */
+  @Override
+  public final CompletableFuture<T> copy() {
+    return minimalCompletionStage().toCompletableFuture();
   }
 
   /** Checks first, because a derived stage notifies its other dependents before its request. */
