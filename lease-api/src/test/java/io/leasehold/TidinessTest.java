@@ -34,12 +34,17 @@ final class TidinessTest {
               new String[] {"org.apache.pekko..", "com.typesafe.config..", "scala.."},
           "io.leasehold.spring",
               new String[] {
+                "org.springframework.dao",
+                "org.springframework.integration.support.locks",
+                "org.springframework.jdbc..",
+                "org.springframework.transaction.."
+              },
+          "io.leasehold.internal.jpa",
+              new String[] {
                 "jakarta.persistence",
                 "jakarta.transaction",
                 "org.hibernate",
                 "org.springframework.dao",
-                "org.springframework.integration.support.locks",
-                "org.springframework.jdbc..",
                 "org.springframework.orm.jpa",
                 "org.springframework.transaction..",
                 "org.springframework.util"

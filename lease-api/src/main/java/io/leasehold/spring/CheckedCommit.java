@@ -1,14 +1,12 @@
 package io.leasehold.spring;
 
+import io.leasehold.internal.jpa.JpaCommit;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.dao.DataAccessException;
 import org.springframework.transaction.PlatformTransactionManager;
-import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.util.ClassUtils;
 
 /**
  * Commits with a {@link CommitCheck} after the last callback and flush, and reports that check's
@@ -17,22 +15,16 @@ import org.springframework.util.ClassUtils;
  */
 final class CheckedCommit implements TransactionSynchronization {
 
-  private static final boolean HAS_HIBERNATE =
-      Stream.of(
-              "org.hibernate.Transaction",
-              "jakarta.transaction.Synchronization",
-              "org.springframework.orm.jpa.EntityManagerHolder")
-          .allMatch(name -> ClassUtils.isPresent(name, CheckedCommit.class.getClassLoader()));
-
   private final CommitCheck check;
-  private final Optional<HibernateCommit> hibernate;
+  private final Optional<JpaCommit> jpa;
   private @Nullable RuntimeException rejection;
 
   CheckedCommit(CommitCheck check) {
     this.check = check;
-    this.hibernate =
-        HAS_HIBERNATE && check.shared().belongsToJpa()
-            ? HibernateCommit.current()
+    // A JDBC manager would flush persistence contexts that have no transaction, and fail.
+    this.jpa =
+        check.shared().belongsToJpa()
+            ? Optional.of(JpaCommit.justBegun(check.transaction()))
             : Optional.empty();
   }
 
@@ -54,17 +46,15 @@ final class CheckedCommit implements TransactionSynchronization {
 
   @Override
   public void beforeCommit(boolean readOnly) {
-    // A JDBC manager would flush persistence contexts that have no transaction, and fail.
-    if (check.shared().belongsToJpa()) {
-      require(check::admitAgain); // A failed flush would hide the cause.
-      if (hibernate.isPresent()) {
-        require(() -> check.rejectIfMarked(hibernate.get().isRollbackOnly()));
-        hibernate.get().afterFlush(() -> require(check::requireCommittable));
-        return;
-      }
-      require(this::flushAnotherProvider);
+    if (jpa.isEmpty()) {
+      require(check::requireCommittable);
+      return;
     }
-    require(check::requireCommittable);
+    JpaCommit commit = jpa.get();
+    require(check::admitAgain); // A failed flush would hide the cause.
+    require(() -> check.rejectIfMarked(commit.isRollbackOnly()));
+    require(commit::flushEarly);
+    commit.afterFlush(() -> require(check::requireCommittable));
   }
 
   private void require(Runnable step) {
@@ -74,17 +64,6 @@ final class CheckedCommit implements TransactionSynchronization {
       rejection = failure;
       // Wrapped, because Spring does not roll back after a TransactionException.
       throw new IllegalStateException("The fenced transaction must not commit", failure);
-    }
-  }
-
-  /** Like a commit, this fails only with Spring's exceptions. */
-  private void flushAnotherProvider() {
-    try {
-      check.transaction().flush();
-    } catch (DataAccessException translated) {
-      throw translated;
-    } catch (RuntimeException failure) {
-      throw new TransactionSystemException("Could not commit JPA transaction", failure);
     }
   }
 }

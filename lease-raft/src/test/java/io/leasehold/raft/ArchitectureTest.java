@@ -84,7 +84,10 @@ final class ArchitectureTest {
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(
-              "org.springframework..", "io.leasehold.spring", "io.leasehold.raft.spring")
+              "org.springframework..",
+              "io.leasehold.internal.jpa",
+              "io.leasehold.spring",
+              "io.leasehold.raft.spring")
           .because("Spring is optional: a node must run without it on the class path");
 
   @ArchTest

@@ -15,8 +15,6 @@ import org.springframework.transaction.annotation.AnnotationTransactionAttribute
  */
 final class AbortPostProcessor implements BeanPostProcessor, PriorityOrdered {
 
-  private final AbortListener listener = new AbortListener();
-
   /** Precedes the processors that wrap a manager, or whose dependencies create one early. */
   @Override
   public int getOrder() {
@@ -34,10 +32,11 @@ final class AbortPostProcessor implements BeanPostProcessor, PriorityOrdered {
       annotations.addDefaultRollbackRule(new AbortRollbackRule());
     } else if (target instanceof ConfigurableTransactionManager manager
         && target instanceof PlatformTransactionManager
-        && !manager.getTransactionExecutionListeners().contains(listener)) {
+        && manager.getTransactionExecutionListeners().stream()
+            .noneMatch(AbortListener.class::isInstance)) {
       // The application's collection may be immutable.
       var listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
-      listeners.add(listener);
+      listeners.add(new AbortListener(manager));
       manager.setTransactionExecutionListeners(listeners);
     }
     return bean;

@@ -32,6 +32,7 @@ import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -279,10 +280,17 @@ final class AbortedTransactionTest {
     }
   }
 
-  private static final class RecordedTransactions extends AbstractPlatformTransactionManager {
+  /** Like JDBC's manager, it has a resource, and runs without spring-orm on the class path. */
+  private static final class RecordedTransactions extends AbstractPlatformTransactionManager
+      implements ResourceTransactionManager {
     final List<String> ends = new CopyOnWriteArrayList<>();
     Runnable onBegin = () -> {};
     boolean joins;
+
+    @Override
+    public Object getResourceFactory() {
+      return this;
+    }
 
     @Override
     protected boolean isExistingTransaction(Object transaction) {

@@ -1,4 +1,4 @@
-package io.leasehold.spring;
+package io.leasehold.internal.jpa;
 
 import jakarta.transaction.Synchronization;
 import java.util.List;
@@ -26,14 +26,16 @@ record HibernateCommit(Transaction transaction) {
             .map(EntityManagerHolder.class::cast)
             .filter(EntityManagerHolder::isSynchronizedWithTransaction)
             .toList();
-    return contexts.size() == 1
-            && contexts.getFirst().getEntityManager().getTransaction()
-                instanceof Transaction hibernate
+    return contexts.size() == 1 ? of(contexts.getFirst()) : Optional.empty();
+  }
+
+  /** Empty for another provider. */
+  static Optional<HibernateCommit> of(EntityManagerHolder context) {
+    return context.getEntityManager().getTransaction() instanceof Transaction hibernate
         ? Optional.of(new HibernateCommit(hibernate))
         : Optional.empty();
   }
 
-  /** If so, the commit silently rolls back and runs no task. Hibernate's manager cannot tell. */
   boolean isRollbackOnly() {
     return transaction.getRollbackOnly();
   }
