@@ -47,7 +47,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * TransactionExecutionListener}s. Except with Hibernate, they follow the last admission. As in a
  * plain transaction, their failure or rollback-only mark can make the call return with nothing
  * committed, or throw with everything committed. A JPA provider other than Hibernate is flushed
- * before the last admission and again by its commit, so an entity's callback can run twice.
+ * before the last admission and again by its commit, so an entity's callback can be repeated.
  *
  * <p>Requires spring-jdbc 6.2 or later, but neither JPA nor Spring Integration. Thread-safe.
  *
@@ -245,8 +245,9 @@ public final class FencedTransactions {
     return cannotFence(
         lease,
         "a transaction is already open, so its earlier reads were not fenced; remove @Transactional"
-            + " from the callers of inTransaction, including tests, and read inside the work. Give"
-            + " an after-commit listener or a Spring Batch step the propagation NOT_SUPPORTED. For a"
+            + " from the callers of inTransaction, including tests, and read inside the work. Make"
+            + " an after-commit listener @Async under @EnableAsync, and give a Spring Batch step the"
+            + " propagation NOT_SUPPORTED. For a"
             + " second lease, begin the outer work with FencingTable.admit on"
             + " DataSourceUtils.getConnection(dataSource)"
             + " (docs/troubleshooting.md, Work stops or does not start)");

@@ -16,9 +16,11 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -185,8 +187,8 @@ final class FencedTransactionsTest extends FencedTransactionsFixture {
 
   @Test
   void afterCommitListenerIsRejectedWithARemedyThatWorks() {
-    TransactionTemplate suspending = new TransactionTemplate(manager);
-    suspending.setPropagationBehavior(TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
+    FutureTask<Integer> async =
+        new FutureTask<>(() -> fenced.inTransaction(LEASE, 7, () -> write(3)));
 
     writeWith(
         new TransactionSynchronization() {
@@ -194,12 +196,26 @@ final class FencedTransactionsTest extends FencedTransactionsFixture {
           public void afterCommit() {
             assertThatIllegalStateException()
                 .isThrownBy(() -> fenced.inTransaction(LEASE, 7, () -> write(2)))
-                .withMessageContainingAll("after-commit listener", "NOT_SUPPORTED");
-            suspending.executeWithoutResult(_ -> fenced.inTransaction(LEASE, 7, () -> write(3)));
+                .withMessageContainingAll("after-commit listener @Async");
+            new Thread(async, "listener").start();
           }
         });
 
+    assertThat(async).succeedsWithin(Duration.ofMinutes(1));
     assertThat(pages()).containsExactly(1, 3);
+  }
+
+  @Test
+  void batchStepIsRejectedWithARemedyThatWorks() {
+    TransactionTemplate step = new TransactionTemplate(manager);
+
+    assertThatIllegalStateException()
+        .isThrownBy(() -> step.execute(_ -> fenced.inTransaction(LEASE, 7, () -> write(1))))
+        .withMessageContaining("Spring Batch step the propagation NOT_SUPPORTED");
+    step.setPropagationBehavior(TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
+    step.executeWithoutResult(_ -> fenced.inTransaction(LEASE, 7, () -> write(2)));
+
+    assertThat(pages()).containsExactly(2);
   }
 
   @Test

@@ -159,7 +159,10 @@ final class LockInTransactionTest {
         () -> outside.executeWithoutResult(_ -> assertThat(locksAndUnlocks(lock)).isTrue()));
   }
 
-  /** A {@code TransactionalEventListener} runs in this callback. */
+  /**
+   * A {@code TransactionalEventListener} runs in this callback, where Spring would only log a
+   * rejection.
+   */
   @Test
   void listenerAfterTheCommitCanLock() {
     List<Boolean> locked = new ArrayList<>();

@@ -83,7 +83,9 @@ public final class TransactionCheck {
 
   /**
    * A transaction still counts as active in an after-commit listener, but its synchronization has
-   * ended by then. The JVM resolves Spring's class only when one of these calls runs.
+   * ended by then. A lock there is no safe way to write, because a transactional method joins the
+   * finished transaction. It is allowed, because Spring would only log the rejection and skip the
+   * listener's work. The JVM resolves Spring's class only when one of these calls runs.
    */
   private static boolean isInWritingTransaction() {
     return HAS_SPRING
@@ -103,7 +105,7 @@ public final class TransactionCheck {
 
   private static IllegalStateException rejection(String name) {
     return new IllegalStateException(
-        "A lock inside a writing transaction is released before the commit, so the next holder could overwrite the update: %s; take the lock around the transaction, outside @Transactional, or after it in a @TransactionalEventListener. If the lock guards none of the transaction's data, set leasehold.locks.allow-in-transaction=true, or pass allowInTransaction to a registry's constructor (docs/locks.md, Transactions)"
+        "A lock inside a writing transaction is released before the commit, so the next holder could overwrite the update: %s; take the lock around the transaction, outside @Transactional. To lock after the commit, do so once the transactional method has returned, or in an @Async listener under @EnableAsync. If the lock guards none of the transaction's data, set leasehold.locks.allow-in-transaction=true, or pass allowInTransaction to a registry's constructor (docs/locks.md, Transactions)"
             .formatted(Quoted.text(name)));
   }
 }
