@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 
 /**
  * A file that stores its last writer's fencing token in an eight-byte header and rejects smaller
- * tokens. Writes are atomic, and durable on return. An existing text file has no such header, so
- * reads and writes fail with an {@link IOException} and leave it unchanged.
+ * tokens. Writes are atomic, and durable on return. A file from another source has no such header,
+ * so a write fails with an {@link IOException} and leaves it unchanged.
  *
  * <p>Each write locks the sibling file {@code NAME.lock} and stages its data in {@code NAME.new},
  * so the file system must support locks. A process that pauses during a write, or while it is next
@@ -47,19 +47,22 @@ import java.util.stream.Stream;
  * the file. Links to the directory are followed; links to the file are not. Where names ignore
  * case, as on macOS, use one spelling of the file's name within a process.
  *
- * <p>A file is recognized as foreign if it is shorter than eight bytes, starts with text, or starts
- * with a byte above 127. In any other file, the first eight bytes count as a token: a read omits
- * them, and a write with an equal or greater token replaces them. The header has no marker, and
- * eight bytes of text are also a token of 2^56 or more, so the check has limits:
+ * <p>The header has no marker. Instead, every write leaves {@code NAME.lock}, and refuses an
+ * existing file without it. To copy or restore a fenced file, take both files, or create an empty
+ * {@code NAME.lock} beside the copy.
+ *
+ * <p>Reads and writes also refuse a file that is shorter than eight bytes, starts with text, or
+ * starts with a byte above 127. Eight bytes of text are also a token of 2^56 or more, so that check
+ * has limits:
  *
  * <ul>
- *   <li>Binary data, text with control characters, and UTF-16 without a byte order mark are usually
- *       not recognized if their first byte is below 128.
+ *   <li>Binary data, text with control characters, and UTF-16 without a byte order mark usually
+ *       pass if their first byte is below 128. A read then omits the first eight bytes. If such a
+ *       file is put beside an existing {@code NAME.lock}, a write takes those bytes for a token.
  *   <li>A write with a token of 2^56 or more does not recognize text that starts with an ASCII
  *       character. Neither does a read if the eight bytes are not UTF-8, or if {@code NAME.lock}
  *       exists.
- *   <li>If your own token of 2^56 or more looks like UTF-8 text, a read needs {@code NAME.lock},
- *       which every successful write leaves. Copy both files, from another process.
+ *   <li>If your own token of 2^56 or more looks like UTF-8 text, a read needs {@code NAME.lock}.
  *   <li>If such a token looks like text in any encoding, a stale token below 2^56 is rejected with
  *       an {@link IOException} instead of a {@link StaleTokenException}.
  * </ul>
@@ -110,8 +113,8 @@ public final class FencedFile {
    *
    * @throws StaleTokenException if the file has a greater token; nothing is written
    * @throws IllegalArgumentException if the token is not positive
-   * @throws IOException if the file has no header, or the write fails; readers see either the old
-   *     or the new data
+   * @throws IOException if the file exists without its header or {@code NAME.lock}, or the write
+   *     fails; readers see either the old or the new data
    */
   public void write(long token, byte[] data) throws IOException {
     update(token, _ -> data);
@@ -126,19 +129,27 @@ public final class FencedFile {
    */
   public void update(long token, UnaryOperator<byte[]> change) throws IOException {
     Tokens.requireValid(token);
-    if (!hasLockFile()) {
-      // Reject before creating the lock file, with which read() would take text for a header.
-      var _ = contentForWriter(token);
-    }
+    refuseForeignFile(token);
     Lock writing = writing();
     writing.lock();
     try (FileChannel lockFile = FileChannel.open(beside(".lock"), CREATE, WRITE)) {
       WriterLock.acquire(lockFile);
       Optional<FencedContent> content = contentForWriter(token);
+      Tokens.refuseStale(token, content.map(FencedContent::token).orElse(Tokens.NONE));
       byte[] data = change.apply(content.map(FencedContent::data).orElse(new byte[0]));
       replace(FencedContent.encode(token, data));
     } finally {
       writing.unlock();
+    }
+  }
+
+  /** Runs before the lock file is created, which marks the file as fenced. */
+  private void refuseForeignFile(long token) throws IOException {
+    // In this order, because a concurrent first write creates the lock file before the file.
+    if (!Files.notExists(file) && !hasLockFile() && contentForWriter(token).isPresent()) {
+      throw new IOException(
+          "file has no lock file, so its first eight bytes may be data instead of a fencing token: %s; move it away, and write its data through FencedFile. If it is a copy of a fenced file, create the empty file %s"
+              .formatted(file, beside(".lock")));
     }
   }
 
@@ -150,8 +161,8 @@ public final class FencedFile {
   }
 
   /**
-   * Reads the file, and checks that the token may replace it. A header that looks like text counts
-   * as a token only for a writer whose own token is large.
+   * Reads the file. A header that looks like text counts as a token only for a writer whose own
+   * token is large.
    */
   private Optional<FencedContent> contentForWriter(long token) throws IOException {
     Optional<FencedContent> content = content();
@@ -159,7 +170,6 @@ public final class FencedFile {
         && content.filter(FencedContent::startsWithText).isPresent()) {
       throw startsWithText("token " + token + " is stale");
     }
-    Tokens.refuseStale(token, content.map(FencedContent::token).orElse(Tokens.NONE));
     return content;
   }
 
