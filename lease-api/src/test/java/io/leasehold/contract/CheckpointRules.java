@@ -88,8 +88,13 @@ public interface CheckpointRules {
   default void changesKeepTheirOrder() {
     Scene scene = withCheckpoints();
     Lease lease = scene.held(N1);
-    Checkpoint checkpoint = checkpointOf(lease);
+    List<CompletionStage<Void>> first =
+        List.of(checkpointOf(lease).saveAsync("first"), lease.release());
+    assertThat(scene.await("the acquire", lease.acquire())).isTrue();
+    awaitAll(first);
+    assertThat(stored().map(SavedCheckpoint::text)).contains("first");
 
+    Checkpoint checkpoint = checkpointOf(lease);
     awaitAll(
         List.of(checkpoint.saveAsync("a"), checkpoint.saveAsync("b"), checkpoint.deleteAsync()));
     assertThat(stored()).isEmpty();

@@ -90,6 +90,50 @@ final class CheckpointTest {
   }
 
   @Test
+  void theFirstSavePrecedesAnAcquireThatDoesNotWaitForIt() {
+    f.store.holdProposals();
+    CompletionStage<Void> saved = checkpoint.saveAsync("1");
+    CompletionStage<Void> released = lease.release();
+    CompletionStage<Boolean> acquired = lease.acquire();
+    f.store.resumeProposals();
+    f.advance(PAST_LINGER);
+
+    f.result(saved);
+    f.result(released);
+    assertThat(f.result(acquired)).isTrue();
+    assertThat(lease.fencingToken().orElseThrow()).isGreaterThan(token);
+    assertThat(stored()).contains("1");
+  }
+
+  @Test
+  void theFirstDeletionOfAFreeLeasesCheckpointPrecedesAnAcquire() {
+    f.result(checkpoint.saveAsync("1"));
+    endSession();
+    f.store.holdProposals();
+    CompletionStage<Boolean> deleted = inspector.deleteCheckpoint(PRINTER, "start over");
+    CompletionStage<Boolean> acquired = lease.acquire();
+    f.store.resumeProposals();
+    f.advance(PAST_LINGER);
+
+    assertThat(f.result(deleted)).isTrue();
+    assertThat(f.result(acquired)).isTrue();
+    assertThat(stored()).isEmpty();
+  }
+
+  @Test
+  void theFirstSavePrecedesARevocationThatDoesNotWaitForIt() {
+    f.store.holdProposals();
+    CompletionStage<Void> saved = checkpoint.saveAsync("1");
+    CompletionStage<Boolean> revoked = inspector.revokeUnsafely(PRINTER, token, "why");
+    f.store.resumeProposals();
+    f.advance(PAST_LINGER);
+
+    f.result(saved);
+    assertThat(f.result(revoked)).isTrue();
+    assertThat(stored()).contains("1");
+  }
+
+  @Test
   void aClosedGateGivesAJobsOperatorTheRemedy() {
     f.store.setGateOpen(false);
     Jobs jobs =

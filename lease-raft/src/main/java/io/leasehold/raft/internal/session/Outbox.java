@@ -17,8 +17,9 @@ import java.util.function.Consumer;
  * Command.Leave} always follows the acquire that it undoes. Confined to the strand.
  *
  * <p>Changes of checkpoints queue with the acquires, so that neither can starve the other. A
- * release or a read of a checkpoint queues there too while its lease has an unsent change. Until
- * the gate is known to be open, all of these wait in a third queue, and delay no other command.
+ * release, a revocation or a read of a checkpoint queues there too while its lease has an unsent
+ * change. Until the gate is known to be open, all of these wait in a third queue, with that lease's
+ * acquires, and delay no other command.
  */
 final class Outbox {
 
@@ -40,7 +41,7 @@ final class Outbox {
 
   private boolean gateOpen;
 
-  /** Whether {@link #last} may contain a release or a read. */
+  /** Whether {@link #last} may contain a command that is there only to follow a change. */
   private boolean hasFollowers;
 
   int size() {
@@ -52,13 +53,12 @@ final class Outbox {
   }
 
   void add(PendingCommand call) {
-    boolean isLast = CommandKind.of(call.command()).order() == CommandKind.Order.LAST;
     boolean follows = followsChange(call);
     hasFollowers |= follows;
     if (!gateOpen && (follows || call.changedCheckpoint() != null)) {
       atGate.add(call);
     } else {
-      (isLast || follows ? last : first).add(call);
+      (call.isSentLast() || follows ? last : first).add(call);
     }
     count(call, 1);
   }
@@ -76,10 +76,13 @@ final class Outbox {
 
   /** Drops a queue's withdrawn changes, and moves up the commands that only followed those. */
   private void promoteFollowers(Deque<PendingCommand> queue) {
+    queue.removeIf(this::dropsWithdrawn);
     for (int left = queue.size(); left > 0; left--) {
       PendingCommand call = queue.remove();
-      if (!dropsWithdrawn(call)) {
-        (call.followedCheckpoint() != null && !followsChange(call) ? first : queue).add(call);
+      if (call.followedCheckpoint() == null || followsChange(call)) {
+        queue.add(call);
+      } else {
+        (call.isSentLast() ? last : first).add(call);
       }
     }
   }
@@ -166,7 +169,7 @@ final class Outbox {
     first.removeIf(this::dropsWithdrawn);
     if (hasFollowers) {
       promoteFollowers(last);
-      hasFollowers = last.stream().anyMatch(call -> call.followedCheckpoint() != null);
+      hasFollowers = last.stream().anyMatch(call -> !call.isSentLast());
     }
     List<PendingCommand> calls =
         first.stream()

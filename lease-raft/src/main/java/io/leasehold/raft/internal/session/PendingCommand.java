@@ -1,6 +1,7 @@
 package io.leasehold.raft.internal.session;
 
 import io.leasehold.store.core.Command;
+import io.leasehold.store.core.CommandKind;
 import io.leasehold.store.core.Placeholders;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +52,17 @@ public final class PendingCommand {
 
   /** Returns the lease whose earlier checkpoint changes this command must not overtake, or null. */
   @Nullable String followedCheckpoint() {
-    return command instanceof Command.Release release ? release.name() : readsCheckpoint;
+    return switch (command) {
+      case Command.Release release -> release.name();
+      case Command.Acquire acquire -> acquire.name();
+      case Command.Revoke revoke -> revoke.name();
+      default -> readsCheckpoint;
+    };
+  }
+
+  /** Whether this command queues with the acquires even if it follows no checkpoint change. */
+  boolean isSentLast() {
+    return CommandKind.of(command).order() == CommandKind.Order.LAST;
   }
 
   /** Whether this command may go out even while the others pause. */

@@ -57,6 +57,66 @@ final class OutboxTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  void noCommandThatEndsAGrantOvertakesItsLeasesSave(boolean gateOpen) {
+    PendingCommand save = call(new Command.SaveCheckpoint("printer", 7, "x", false));
+    PendingCommand revoke = call(new Command.Revoke("printer", 7, "why", true));
+    PendingCommand release = call(new Command.Release("printer", 7));
+    PendingCommand acquire = acquire(1);
+    PendingCommand otherRevoke = call(new Command.Revoke("feed", 8, "why", true));
+    if (gateOpen) {
+      outbox.openGate();
+    }
+    add(save, revoke, release, acquire, otherRevoke);
+
+    assertThat(outbox.next(gateOpen ? 1 : 9)).containsExactly(otherRevoke);
+    outbox.openGate();
+    assertThat(outbox.next(9)).containsExactly(save, revoke, release, acquire);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void acquireBehindAWithdrawnSaveGainsNoPriority(boolean gateOpen) {
+    PendingCommand earlier = acquire(1);
+    PendingCommand save = call(new Command.SaveCheckpoint("printer", 7, "x", false));
+    PendingCommand later = acquire(2);
+    PendingCommand otherRelease = call(new Command.Release("feed", 8));
+    if (gateOpen) {
+      outbox.openGate();
+    }
+    add(earlier, save, later);
+    save.abandon();
+
+    assertThat(outbox.nextDuringPause(9)).isEmpty();
+    add(otherRelease);
+    assertThat(outbox.next(9)).containsExactly(otherRelease, earlier, later);
+  }
+
+  @Test
+  void commandsBetweenTwoWithdrawnChangesAreSentImmediately() {
+    PendingCommand save = call(new Command.SaveCheckpoint("printer", 7, "x", false));
+    PendingCommand release = call(new Command.Release("printer", 7));
+    PendingCommand acquire = acquire(1);
+    PendingCommand discard = call(new Command.DiscardCheckpoint("printer", "why"));
+    add(save, release, acquire, discard);
+
+    save.abandon();
+    discard.abandon();
+
+    assertThat(outbox.next(9)).containsExactly(release, acquire);
+  }
+
+  @Test
+  void acquireBehindASaveOutlivesTheSession() {
+    PendingCommand save = call(new Command.SaveCheckpoint("printer", 7, "x", false));
+    PendingCommand acquire = acquire(1);
+    add(save, acquire);
+
+    assertThat(outbox.closeGate()).containsExactly(save);
+    assertThat(outbox.next(9)).containsExactly(acquire);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
   void releasePassesAPauseOnceTheSaveBeforeItIsWithdrawn(boolean gateOpen) {
     PendingCommand save = call(new Command.SaveCheckpoint("feed", 7, "x", false));
     PendingCommand release = call(new Command.Release("feed", 7));
