@@ -435,6 +435,28 @@ tests:
               summary: "The clients of shop would not fit after one member fails; jobs has the most connections"
               remedy: "Clients without a connection lose their leases. Raise client-max-connections, add members, or close unused clients; leasehold clients shows their identities."
 
+  - name: checkpoints accumulate and are deleted, beside a cluster that has room
+    interval: 1m
+    input_series:
+      - series: 'leasehold_checkpoints{cluster="shop", node="n1"}'
+        values: 719999x9 720000x9 5000x5
+      - series: 'leasehold_checkpoints{cluster="shop", node="n2"}'
+        values: 719999x9 720000x9 5000x5
+      - series: 'leasehold_checkpoints{cluster="mail", node="n1"}'
+        values: 500000x25
+      - series: 'leasehold_checkpoints{cluster="mail", node="n2"}'
+        values: 500000x25
+    alert_rule_test:
+      - {alertname: LeaseholdCheckpointLimitNear, eval_time: 9m, exp_alerts: []}
+      - alertname: LeaseholdCheckpointLimitNear
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: shop}
+            exp_annotations:
+              summary: "shop is near its limit of checkpoints"
+              remedy: "Delete unused ones (checkpoints.md, Delete checkpoints), and remove retired jobs with leasehold jobs. At the limit, a save under a new name fails, and a new job cannot run."
+      - {alertname: LeaseholdCheckpointLimitNear, eval_time: 21m, exp_alerts: []}
+
   - name: a singleton is handed over slowly, and later runs nowhere for minutes
     interval: 1m
     input_series:

@@ -107,6 +107,16 @@ groups:
           summary: "Clients of {{ $labels.cluster }} are near their limit of {{ $labels.resource }}; {{ $labels.identity }} uses the most"
           remedy: "Run leasehold clients. If the identity leaks, fix it, revoke its leases and cap it with client-quotas. If the connections are needed, raise client-max-connections."
 
+      # 80% of the 900,000 that clients may create. Checkpoints belong to no identity.
+      - alert: LeaseholdCheckpointLimitNear
+        expr: max by (cluster) (leasehold_checkpoints) >= 720000
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.cluster }} is near its limit of checkpoints"
+          remedy: "Delete unused ones (checkpoints.md, Delete checkpoints), and remove retired jobs with leasehold jobs. At the limit, a save under a new name fails, and a new job cannot run."
+
       - alert: LeaseholdIdentityQuotaNear
         expr: |
           max by (cluster, resource, identity) (leasehold_identity_usage / leasehold_identity_quota >= 0.8)

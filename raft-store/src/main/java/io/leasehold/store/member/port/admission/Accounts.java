@@ -266,6 +266,7 @@ public final class Accounts {
     for (Resource resource : Resource.values()) {
       inStore(resource).ifPresent(capacity -> shared.put(resource, capacity));
     }
-    return new UsageReport(all, here, shared, config.quotas(), overload.isActive());
+    int checkpoints = store.get().memory().checkpoints();
+    return new UsageReport(all, here, shared, checkpoints, config.quotas(), overload.isActive());
   }
 }

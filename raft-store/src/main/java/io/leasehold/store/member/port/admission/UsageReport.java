@@ -2,6 +2,7 @@ package io.leasehold.store.member.port.admission;
 
 import io.leasehold.store.config.Quotas;
 import io.leasehold.store.config.Resource;
+import io.leasehold.store.core.Limits;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -20,16 +21,23 @@ public final class UsageReport {
   private final Tally all;
   private final Tally local;
   private final Map<Resource, Capacity> shared;
+  private final int checkpoints;
   private final Quotas quotas;
   private final boolean overloaded;
   private final List<String> identities;
 
   UsageReport(
-      Tally all, Tally local, Map<Resource, Capacity> shared, Quotas quotas, boolean overloaded) {
+      Tally all,
+      Tally local,
+      Map<Resource, Capacity> shared,
+      int checkpoints,
+      Quotas quotas,
+      boolean overloaded) {
     this.overloaded = overloaded;
     this.all = all;
     this.local = local;
     this.shared = shared;
+    this.checkpoints = checkpoints;
     this.quotas = quotas;
     this.identities =
         all.identities().stream()
@@ -80,12 +88,23 @@ public final class UsageReport {
     return Optional.ofNullable(shared.get(resource));
   }
 
-  /** Describes the limits that are nearly reached, each with the identity that uses the most. */
+  /** Describes the limits that are nearly reached, and the largest user of each resource. */
   public List<String> warnings() {
-    return Stream.of(Resource.values())
-        .flatMap(
-            resource -> Stream.concat(sharedWarning(resource).stream(), quotaWarnings(resource)))
-        .toList();
+    Stream<String> ofResources =
+        Stream.of(Resource.values())
+            .flatMap(resource ->
+                Stream.concat(sharedWarning(resource).stream(), quotaWarnings(resource)));
+    return Stream.concat(ofResources, checkpointWarning().stream()).toList();
+  }
+
+  /** Checkpoints outlive their sessions, so they count towards no identity. */
+  private Optional<String> checkpointWarning() {
+    return checkpoints < WARNING_FRACTION * Accounts.STORE_CHECKPOINTS_MAX
+        ? Optional.empty()
+        : Optional.of(
+            "the store has %s checkpoints, and refuses new ones from clients at %s and from members at %s; delete unused ones (docs/checkpoints.md, Delete checkpoints)"
+                .formatted(
+                    checkpoints, Accounts.STORE_CHECKPOINTS_MAX, Limits.DEFAULT.checkpoints()));
   }
 
   private Optional<String> sharedWarning(Resource resource) {
