@@ -48,8 +48,8 @@ import java.util.stream.Stream;
  * case, as on macOS, use one spelling of the file's name within a process.
  *
  * <p>The header has no marker. Instead, every write leaves {@code NAME.lock}, and refuses an
- * existing file without it. To copy or restore a fenced file, take both files, or create an empty
- * {@code NAME.lock} beside the copy.
+ * existing file without it. To copy or restore a fenced file, take both files from another process,
+ * or create an empty {@code NAME.lock} beside the copy.
  *
  * <p>Reads and writes also refuse a file that is shorter than eight bytes, starts with text, or
  * starts with a byte above 127. Eight bytes of text are also a token of 2^56 or more, so that check
