@@ -454,7 +454,7 @@ tests:
           - exp_labels: {severity: warning, cluster: shop}
             exp_annotations:
               summary: "shop is near its limit of checkpoints"
-              remedy: "Delete unused ones (checkpoints.md, Delete checkpoints), and remove retired jobs with leasehold jobs. At the limit, a save under a new name fails, and a new job cannot run."
+              remedy: "Delete unused ones (checkpoints.md, Delete checkpoints), and remove retired jobs with leasehold jobs. At the limit, a save under a new name fails, including that of a new job's record."
       - {alertname: LeaseholdCheckpointLimitNear, eval_time: 21m, exp_alerts: []}
 
   - name: a singleton is handed over slowly, and later runs nowhere for minutes

@@ -115,7 +115,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.cluster }} is near its limit of checkpoints"
-          remedy: "Delete unused ones (checkpoints.md, Delete checkpoints), and remove retired jobs with leasehold jobs. At the limit, a save under a new name fails, and a new job cannot run."
+          remedy: "Delete unused ones (checkpoints.md, Delete checkpoints), and remove retired jobs with leasehold jobs. At the limit, a save under a new name fails, including that of a new job's record."
 
       - alert: LeaseholdIdentityQuotaNear
         expr: |
