@@ -49,6 +49,14 @@ public final class RecordedLog extends AppenderBase<ILoggingEvent> implements Au
     return events.stream().map(ILoggingEvent::getFormattedMessage).toList();
   }
 
+  /** Returns the messages of the exceptions that were logged with a stack trace. */
+  public List<String> exceptionMessages() {
+    return events.stream()
+        .filter(event -> event.getThrowableProxy() != null)
+        .map(event -> String.valueOf(event.getThrowableProxy().getMessage()))
+        .toList();
+  }
+
   /** Asserts that exactly one line was logged, and returns its message. */
   public String onlyMessage() {
     List<String> messages = messages();

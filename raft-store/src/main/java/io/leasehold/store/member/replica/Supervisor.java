@@ -60,6 +60,10 @@ final class Supervisor implements AutoCloseable {
     return Optional.ofNullable(cause);
   }
 
+  /**
+   * Every client receives this text. Application code, such as a meter filter, can abort the node
+   * only with an {@link Error}, so only the messages of the JVM's errors are quoted.
+   */
   private static String describe(Throwable failure) {
     if (Threads.isShortage(failure)) {
       return "a thread could not be started ("
@@ -72,6 +76,11 @@ final class Supervisor implements AutoCloseable {
           + "): "
           + StartFailures.CHECK_DEPENDENCIES
           + ", and restart the process";
+    }
+    if (failure instanceof Error && !(failure instanceof VirtualMachineError)) {
+      return "an essential thread failed ("
+          + failure.getClass().getName()
+          + "); fix the cause in this member's log, and restart the process";
     }
     return failure instanceof OutOfMemoryError
         ? "the JVM ran out of memory (" + failure + "); fix the shortage and restart the process"
