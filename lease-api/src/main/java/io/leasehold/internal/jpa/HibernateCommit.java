@@ -16,10 +16,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  *
  * <p>Load this class only if Hibernate and spring-orm are present.
  */
-record HibernateCommit(Transaction transaction) {
+public record HibernateCommit(Transaction transaction) {
 
   /** Finds the transaction that has just begun. Empty for another provider, or several contexts. */
-  static Optional<HibernateCommit> current() {
+  public static Optional<HibernateCommit> current() {
     List<EntityManagerHolder> contexts =
         TransactionSynchronizationManager.getResourceMap().values().stream()
             .filter(EntityManagerHolder.class::isInstance)
