@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.fencing.StaleTokenException;
+import io.leasehold.internal.jpa.HibernateCommit;
 import io.leasehold.memory.InMemoryLeases;
 import io.leasehold.singleton.Singleton;
 import java.io.IOException;
