@@ -172,6 +172,7 @@ final class JobLoop implements Work {
       alarm.set(now.plusSeconds(1), now);
     } catch (UpgradePendingException noCheckpoints) {
       failure = noCheckpoints;
+      owner.sawNoCheckpoints();
     } finally {
       if (isEnding()) {
         stop();

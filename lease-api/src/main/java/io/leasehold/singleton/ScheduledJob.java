@@ -1,6 +1,8 @@
 package io.leasehold.singleton;
 
 import io.leasehold.Lease;
+import io.leasehold.UpgradePendingException;
+import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.internal.job.Alarm;
 import io.leasehold.internal.job.JobHost;
 import io.leasehold.internal.job.JobPlan;
@@ -63,6 +65,14 @@ final class ScheduledJob {
     recordSeen = true;
   }
 
+  /** A holder of release 16 may be running the ticks without a record, so they must not be owed. */
+  void sawNoCheckpoints() {
+    if (!recordSeen) {
+      recordSeen = true;
+      start.plan().log().noCheckpoints();
+    }
+  }
+
   /** Lets an instance that waits for the lease learn of the record too. */
   private void lookForRecord() {
     if (!recordSeen && !lookupPending) {
@@ -74,7 +84,12 @@ final class ScheduledJob {
                   saved
                       .filter(it -> it.text().startsWith(JobRecord.TAG))
                       .ifPresent(_ -> sawRecord()))
-              .whenComplete((_, _) -> lookupPending = false);
+              .whenComplete((_, failure) -> {
+                lookupPending = false;
+                if (failure != null && Futures.unwrap(failure) instanceof UpgradePendingException) {
+                  sawNoCheckpoints();
+                }
+              });
     }
   }
 

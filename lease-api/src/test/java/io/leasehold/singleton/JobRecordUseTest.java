@@ -478,8 +478,9 @@ final class JobRecordUseTest extends DeployedJobBase {
 
     store.upgraded = true;
     assertThat(other.release()).isCompleted();
-    time.advance(ofMinutes(2));
-    assertThat(ticks).containsExactly(0L);
+    time.advance(ofHours(1));
+    assertThat(ticks).containsExactly(60L);
+    assertThat(logged("until the cluster has checkpoints")).hasSize(1);
     assertThat(started.statistics().failing()).isFalse();
   }
 }

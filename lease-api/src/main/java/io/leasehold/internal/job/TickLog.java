@@ -57,6 +57,11 @@ public record TickLog(String name, boolean atLeastOnce) {
             : "runs no tick, because its lease has a checkpoint that is not a job's record; give the job another name, or use LeaseInspector.deleteCheckpoint while it is stopped");
   }
 
+  public void noCheckpoints() {
+    warn(
+        "runs no tick until the cluster has checkpoints; upgrade or remove the members that are down or too old, and then use leasehold jobs run --tick for any missing work");
+  }
+
   public void recordInFuture(Instant settled, Instant now) {
     log(
         Level.ERROR,
