@@ -49,7 +49,7 @@ final class Grant {
   volatile boolean locked;
 
   /** The thread that has locked it, if that was a blocking call. */
-  volatile @Nullable Thread holder;
+  volatile @Nullable Thread lockedBy;
 
   /**
    * @param grantedIndex a log index at or after the grant

@@ -56,7 +56,7 @@ final class LeaseState extends Lockable implements AcquireOperation.Owner {
     Grant current = grant;
     if (current != null) {
       if (holder != null) {
-        current.holder = holder;
+        current.lockedBy = holder;
       }
       current.locked = true;
       client.locks().noteUse();
@@ -72,7 +72,7 @@ final class LeaseState extends Lockable implements AcquireOperation.Owner {
     return current != null
         && current.locked
         && current.isAliveAt(client.nowNanos())
-        && !JvmExit.isCalledBy(current.holder);
+        && !JvmExit.isCalledBy(current.lockedBy);
   }
 
   @Override
