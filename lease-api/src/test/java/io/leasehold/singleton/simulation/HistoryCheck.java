@@ -233,6 +233,11 @@ final class HistoryCheck {
   private void checkTurns(Event.RunRequested request, List<Event> waited) {
     boolean afterScheduled = false;
     for (Event event : waited) {
+      if (event instanceof Event.Shown shown
+          && shown.last().tick().equals(request.tick())
+          && shown.last().outcome() == Outcome.ABANDONED) {
+        return; // The request has only hurried a retry, which then could not start in time.
+      }
       if (event instanceof Event.Started start) {
         boolean isScheduled =
             start.at().isAfter(request.at().plusSeconds(1))
