@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.fencing.StaleTokenException;
+import io.leasehold.internal.jpa.JpaCommit;
 import io.leasehold.memory.InMemoryLeases;
 import io.leasehold.singleton.Singleton;
 import java.io.IOException;
@@ -16,6 +17,8 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -29,6 +32,7 @@ import org.springframework.dao.DuplicateKeyException;
 import org.springframework.dao.PessimisticLockingFailureException;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.vendor.HibernateJpaDialect;
+import org.springframework.transaction.support.SimpleTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -90,7 +94,15 @@ public abstract class FencedTransactionsContract extends FencedTransactionsFixtu
       jpa.setDataSource(database);
       jpa.setJpaDialect(new HibernateJpaDialect());
       fenced = new FencedTransactions(fencing, jpa, database);
-      assertThat(fenced.inTransaction(LEASE, 7, HibernateCommit::current)).isPresent();
+      List<String> steps = new ArrayList<>();
+      fenced.runInTransaction(
+          LEASE,
+          7,
+          () -> {
+            JpaCommit.justBegun(new SimpleTransactionStatus()).afterFlush(() -> steps.add("check"));
+            steps.add("work");
+          });
+      assertThat(steps).containsExactly("work", "check");
 
       assertSwallowedDeadlockCommitsNothing();
     }

@@ -33,12 +33,14 @@ public final class GatedLease {
   }
 
   /**
+   * Lets the lease expire at a close, because the critical section may then still be running.
+   *
    * @param onLostGrant runs if a grant is lost on arrival, and may throw to end the acquire
    */
   public GatedLease(Lease lease, Runnable onLostGrant) {
     this.lease = lease;
     this.onLostGrant = onLostGrant;
-    lease.expireOnClose(); // The critical section may still run when the provider closes.
+    lease.expireOnClose();
     this.gate = Lockable.gateOf(lease);
   }
 

@@ -100,6 +100,6 @@ final class AbortListener implements TransactionExecutionListener {
 
   /** Keeps the transactions of other threads away from the map's lock. */
   private Optional<Watch> watchOf(TransactionExecution transaction) {
-    return AbortWatch.start().map(_ -> watches.get(transaction));
+    return AbortWatch.start().flatMap(_ -> Optional.ofNullable(watches.get(transaction)));
   }
 }
