@@ -9,6 +9,7 @@ import io.leasehold.internal.concurrent.ShutdownSafeLogger;
 import io.leasehold.internal.provider.Arguments;
 import io.leasehold.internal.provider.Lockable;
 import io.leasehold.internal.provider.ReleaseAfterWork;
+import io.leasehold.internal.singleton.AbortWatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -81,11 +82,15 @@ public abstract sealed class HeldLease implements AutoCloseable permits LeaseSco
    * step. That begins with the hook of {@code closeOnJvmShutdown()}, the stop of a Spring context,
    * or the provider's close. The lease is still held meanwhile, so a shutdown hook can finish its
    * work.
+   *
+   * <p>It is always false on the thread of a singleton's task or of a tick, which must ask its
+   * context instead: a tick that returns early without being cancelled counts as done.
    */
   public boolean isStopping() {
-    return Lockable.workBehind(grants.getFirst().lease())
-        .filter(RunningWork::isStopping)
-        .isPresent();
+    return AbortWatch.start().isEmpty()
+        && Lockable.workBehind(grants.getFirst().lease())
+            .filter(RunningWork::isClosing)
+            .isPresent();
   }
 
   /** Returns the time until the earliest local deadline; see {@link Lease#remaining()}. */

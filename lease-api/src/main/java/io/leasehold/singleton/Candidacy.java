@@ -93,6 +93,7 @@ final class Candidacy implements RunningRecipe {
   /** The time in the current state, rounded up to a multiple of the check interval. */
   private Duration inState = Duration.ZERO;
 
+  private String abortReason = "";
   private boolean grantSeen;
   private boolean withholdsRelease;
   private long attempts;
@@ -203,6 +204,11 @@ final class Candidacy implements RunningRecipe {
   public Optional<TaskRun> task() {
     Held current = held;
     return current == null ? Optional.empty() : current.tenure.latestRun();
+  }
+
+  @Override
+  public boolean isCaller() {
+    return events.isCaller() || task().filter(TaskRun::isCaller).isPresent();
   }
 
   @Override
@@ -386,6 +392,7 @@ final class Candidacy implements RunningRecipe {
   /** The advice appears only in a tick's warning. */
   private void abort(Held current, String cause, String advice) {
     if (state == State.RUNNING && current.equals(held)) {
+      abortReason = cause + advice;
       enter(State.STOPPING);
       try {
         if (!current.tenure.finishing) {
@@ -394,7 +401,7 @@ final class Candidacy implements RunningRecipe {
           listener.graceEnded(cause, run.isInterruptible());
         }
       } finally {
-        current.work.abort(cause + advice);
+        current.work.abort(abortReason);
       }
     }
   }
@@ -418,8 +425,10 @@ final class Candidacy implements RunningRecipe {
     Held current = held;
     if (current != null) {
       pollWork();
-      // No loss is reported if another handle has released the lease, or a closing provider.
-      if (!current.tenure.isHeld()) {
+      if (state == State.STOPPING) {
+        current.work.abort(abortReason);
+      } else if (!current.tenure.isHeld()) {
+        // No loss is reported if another handle has released the lease, or a closing provider.
         abort(current, current.tenure.explainLoss(), "");
       } else if (current.tenure.finishing && elapsed.compareTo(parts.grace().length()) > 0) {
         graceElapsed(current);

@@ -59,7 +59,8 @@ import org.jspecify.annotations.Nullable;
  *       grace} to finish its step before it is interrupted. If it outlasts the provider's close
  *       timeout, the lease is left to expire.
  *   <li>The JVM's exit also cancels the task and waits for it. Without a schedule, the lease then
- *       stays held until a close or the end of the process. See {@link Builder#stopOnJvmShutdown}.
+ *       stays held until a close or the end of the process, unless the exit closes the provider.
+ *       See {@link Builder#stopOnJvmShutdown}.
  * </ul>
  *
  * <p>With {@link Builder#every(Duration)}, {@link Builder#daily} or {@link Builder#calendar}, the

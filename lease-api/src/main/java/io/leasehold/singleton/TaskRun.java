@@ -80,6 +80,7 @@ final class TaskRun implements SingletonContext, RunningTask, Work {
   private volatile @Nullable Thread taskThread;
 
   private volatile @Nullable Thread cancellingThread;
+  private volatile @Nullable Thread reportingThread;
 
   /** Whether an abort still has to interrupt the thread. Guarded by the lock. */
   private boolean interrupts;
@@ -149,7 +150,9 @@ final class TaskRun implements SingletonContext, RunningTask, Work {
     }
     setTaskThread(null);
     stopped(thrown);
+    reportingThread = Thread.currentThread();
     report.run();
+    reportingThread = null;
   }
 
   private void setTaskThread(@Nullable Thread thread) {
@@ -353,10 +356,14 @@ final class TaskRun implements SingletonContext, RunningTask, Work {
     return timedOut;
   }
 
-  @Override
-  public boolean isCaller() {
+  /**
+   * Returns whether the caller runs the task, its cancellation actions or the report of its end.
+   */
+  boolean isCaller() {
     Thread caller = Thread.currentThread();
-    return caller.equals(taskThread) || caller.equals(cancellingThread);
+    return caller.equals(taskThread)
+        || caller.equals(cancellingThread)
+        || caller.equals(reportingThread);
   }
 
   @Override

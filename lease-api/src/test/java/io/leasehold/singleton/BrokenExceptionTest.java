@@ -102,7 +102,10 @@ final class BrokenExceptionTest extends JobTestBase {
     job.last().ended.completeExceptionally(new BrokenException(method));
 
     assertThat(stopped).isCompleted();
-    assertThat(log.messages()).anyMatch(it -> it.contains("failed while stopping"));
+    assertThat(log.messages())
+        .anyMatch(it ->
+            it.contains("failed while stopping")
+                && it.contains("BrokenException, which cannot be printed"));
   }
 
   @Test

@@ -7,12 +7,14 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.Lease;
+import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.memory.InMemoryLeases;
 import io.leasehold.partition.Partitions;
+import io.leasehold.time.VirtualTime;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -66,6 +68,27 @@ final class CloseFromTaskTest {
     assertThat(started).succeedsWithin(ofSeconds(30));
 
     assertReturns(singleton::stop);
+  }
+
+  /** On virtual time, the observer runs within the release, on the task's thread. */
+  @Test
+  void observerOfTheReleaseClosesItsSingleton() {
+    VirtualTime time = new VirtualTime();
+    CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+    Singleton singleton =
+        Singleton.builder(InMemoryCluster.onVirtualTime(time).node("a"), SETTINGS)
+            .timer(time)
+            .start(_ -> mayEnd.join());
+    close = singleton::close;
+    var _ =
+        singleton.observe(event -> {
+          if (event.kind() == LeaseEvent.Kind.RELEASED) {
+            var _ = closeItself();
+          }
+        });
+    time.runDue();
+
+    assertReturns(() -> mayEnd.complete(null));
   }
 
   @Test

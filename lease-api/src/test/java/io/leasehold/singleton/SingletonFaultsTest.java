@@ -34,6 +34,7 @@ final class SingletonFaultsTest {
   private final Job job = new Job();
   private String dropped = "";
   private int timerFailures;
+  private int cancelFailures;
 
   private Singleton start() {
     return Singleton.builder(
@@ -47,7 +48,13 @@ final class SingletonFaultsTest {
     if (timerFailures-- > 0) {
       throw new OutOfMemoryError("injected");
     }
-    return time.schedule(delay, task);
+    Timer.Cancellable scheduled = time.schedule(delay, task);
+    return () -> {
+      if (cancelFailures-- > 0) {
+        throw new OutOfMemoryError("injected");
+      }
+      scheduled.cancel();
+    };
   }
 
   private Lease competitor(String node) {
@@ -135,6 +142,18 @@ final class SingletonFaultsTest {
         .isCompletedWithValue(true);
 
     assertThat(job.last().cancellations).isEqualTo(1);
+  }
+
+  @Test
+  void checkRepeatsAnAbortThatAnErrorHasDropped() {
+    Singleton singleton = start();
+    var _ = singleton.stop();
+    cancelFailures = 1;
+
+    time.advance(Duration.ofMinutes(1));
+
+    assertThat(cancelFailures).isNotPositive();
+    assertThat(singleton.statistics().stuck()).isTrue();
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.internal.concurrent.Futures;
+import io.leasehold.lock.LeaseScope;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.memory.InMemoryLeases;
 import io.leasehold.partition.Partitions;
@@ -96,7 +97,11 @@ final class ExitIT {
   @Test
   void tasksThatAreLeftToTheApplicationServeItsHook() throws Exception {
     assertThat(new ChildJvm(directory).run(DrainsInAHook.class))
-        .contains("stopOnJvmShutdown(false)", "alive while draining: 3", "ended by the close: 3");
+        .contains(
+            "stopOnJvmShutdown(false)",
+            "alive while draining: 3",
+            "scope is stopping: false",
+            "ended by the close: 3");
   }
 
   /** The end of an ordinary singleton shows that our hook has run. */
@@ -125,6 +130,12 @@ final class ExitIT {
             soon.until(() -> ordinary.state() == Singleton.State.RELEASING);
             long alive = running.stream().filter(SingletonContext::checkAlive).count();
             System.out.println("alive while draining: " + alive);
+            var _ =
+                LeaseScope.tryAcquire(
+                    leases,
+                    "request",
+                    ofSeconds(30),
+                    scope -> System.out.println("scope is stopping: " + scope.isStopping()));
             leases.close();
             System.out.println("ended by the close: " + ended);
           };

@@ -18,7 +18,7 @@ public final class EventQueue {
 
   /** Runs a handler after all earlier ones. */
   public void execute(Runnable task) {
-    boolean nested = current == Thread.currentThread();
+    boolean nested = isCaller();
     strand.execute(() -> {
       current = Thread.currentThread();
       try {
@@ -33,6 +33,11 @@ public final class EventQueue {
         next.run();
       }
     }
+  }
+
+  /** Returns whether the caller is inside a handler, and so must not wait for another. */
+  public boolean isCaller() {
+    return current == Thread.currentThread();
   }
 
   /** Queues a user callback to run outside the strand. */

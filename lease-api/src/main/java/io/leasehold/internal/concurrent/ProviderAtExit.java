@@ -42,7 +42,7 @@ public final class ProviderAtExit {
   /** Runs a blocking action, once the recipes no longer need their leases. */
   public Subscription afterRecipes(Runnable action) {
     return JvmExit.registerBlocking(() -> {
-      var _ = work.markStopping();
+      work.markExiting();
       waitWhile(() -> stillNeeds().isPositive(), stillNeeds());
       action.run();
     });

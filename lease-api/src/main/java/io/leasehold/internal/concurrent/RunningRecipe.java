@@ -36,6 +36,11 @@ public interface RunningRecipe {
     return Optional.empty();
   }
 
+  /** Returns whether a stop cannot complete until the calling thread has returned. */
+  default boolean isCaller() {
+    return false;
+  }
+
   /** Returns whether the work {@linkplain #workEnded counts as ended} but may still run. */
   default boolean isAbandoned() {
     return false;

@@ -11,9 +11,6 @@ public interface RunningTask {
 
   boolean isCancelled();
 
-  /** Returns whether the caller is inside the task or its cancellation actions. */
-  boolean isCaller();
-
   /**
    * Returns whether the caller is inside the task. Its thread is then no longer interrupted,
    * because that would disrupt the shutdown that it performs.

@@ -185,7 +185,22 @@ public final class RunningWork {
 
   /** Records that all work is being stopped. Close the result if the work resumes. */
   public Subscription markStopping() {
-    Object key = new Object();
+    return markStopping(new Object());
+  }
+
+  /** Like {@link #markStopping()}, for an exit that leaves the provider open for other hooks. */
+  void markExiting() {
+    var _ = markStopping(JvmExit.class);
+  }
+
+  /** Returns whether a stop has begun that ends with the provider's close. */
+  public boolean isClosing() {
+    synchronized (lock) {
+      return stops.stream().anyMatch(key -> !key.equals(JvmExit.class));
+    }
+  }
+
+  private Subscription markStopping(Object key) {
     synchronized (lock) {
       if (stops.isEmpty()) {
         stoppingSinceNanos = System.nanoTime();
@@ -233,7 +248,7 @@ public final class RunningWork {
   }
 
   private void finishRecipes() {
-    var _ = markStopping();
+    markExiting();
     new RecipesAtExit(recipes(), closesAtExit ? Stop.EXIT_WITH_CLOSE : Stop.EXIT).finish();
   }
 

@@ -1,6 +1,8 @@
 package io.leasehold.internal.concurrent;
 
 import io.leasehold.internal.text.Quoted;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.text.MessageFormat;
 import java.util.Locale;
 import java.util.ResourceBundle;
@@ -105,15 +107,22 @@ public final class ShutdownSafeLogger implements System.Logger {
 
     @Override
     public void write(String note) {
-      try {
+      if (cause == null || isPrintable(cause)) {
         logger.write(level, Quoted.visible(text + note), cause);
-      } catch (Throwable failed) {
-        if (cause == null) {
-          throw failed;
-        }
-        // An application's exception may be the reason, so keep the line without it.
+      } else {
         String type = " (%s, which cannot be printed)".formatted(cause.getClass().getName());
         logger.write(level, Quoted.visible(text + type + note), null);
+      }
+    }
+
+    /** An appender drops the whole line if a method of an application's exception throws. */
+    private static boolean isPrintable(Throwable cause) {
+      try {
+        var _ = cause.getMessage();
+        cause.printStackTrace(new PrintWriter(Writer.nullWriter()));
+        return true;
+      } catch (Throwable ofApplicationCode) {
+        return false;
       }
     }
 

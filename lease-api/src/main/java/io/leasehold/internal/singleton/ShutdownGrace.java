@@ -121,7 +121,7 @@ public final class ShutdownGrace {
   public void close(Supplier<CompletionStage<Void>> shutdown, Duration ttl, Runnable onTimeout) {
     beforeBlockingStop();
     CompletableFuture<Void> closed = shutdown.get().toCompletableFuture();
-    if (starts.get().noneMatch(it -> it.task().filter(RunningTask::isCaller).isPresent())) {
+    if (starts.get().noneMatch(RunningRecipe::isCaller)) {
       Predicate<Duration> inGrace = _ -> starts.get().anyMatch(it -> it.neededGrace().isPositive());
       if (!blockingWait(ttl).await(closed, inGrace, () -> {})) {
         onTimeout.run();
