@@ -52,8 +52,8 @@ import java.util.function.Consumer;
  * <p>Callbacks therefore nest. Hundreds of waiters that each release in their callback, such as the
  * readers queued behind a writer, can overflow the stack; test those in real time.
  *
- * <p>To run a singleton, a job or partitions on virtual time, pass the node's {@link #timer} to the
- * builder and use an asynchronous task. See docs/unit-tests.md.
+ * <p>On virtual time, a singleton, a job or partitions use their node's {@link #timer} by default.
+ * Give them an asynchronous task. See docs/unit-tests.md.
  *
  * <p>On the system clock, callbacks run on separate threads and may wait for each other.
  */

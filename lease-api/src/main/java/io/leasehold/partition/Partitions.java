@@ -10,6 +10,7 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.internal.concurrent.Restartable;
 import io.leasehold.internal.concurrent.RunningRecipe.Handle;
+import io.leasehold.internal.concurrent.RunningWork;
 import io.leasehold.internal.concurrent.Stop;
 import io.leasehold.internal.concurrent.ThreadContext;
 import io.leasehold.internal.partition.LeaseNames;
@@ -400,8 +401,8 @@ public final class Partitions implements AutoCloseable {
 
     /**
      * Sets the timer, which the worker does not close. The default is a real-time timer whose
-     * threads all recipes share. A worker acts 10 ms after a change, so a test on virtual time must
-     * advance it.
+     * threads all recipes share, or on virtual time the node's. A worker acts 10 ms after a change,
+     * so a test on virtual time must advance it.
      */
     public Builder timer(Timer other) {
       this.timer = requireNonNull(other, "other");
@@ -470,9 +471,9 @@ public final class Partitions implements AutoCloseable {
               .retryInterval(retryInterval)
               .stopOnJvmShutdown(stopOnJvmShutdown)
               .random(random);
-      copy.timer = timer;
+      copy.timer = RunningWork.timerOf(provider, timer);
       copy.grace = grace;
-      Supplier<TimerUse> timers = TimerUse.of(timer);
+      Supplier<TimerUse> timers = TimerUse.of(copy.timer);
       return new Partitions(copy, () -> copy.worker(withTask, timers.get()));
     }
 

@@ -94,6 +94,7 @@ final class Candidacy implements RunningRecipe {
   private Duration inState = Duration.ZERO;
 
   private boolean grantSeen;
+  private boolean inGrace;
   private boolean withholdsRelease;
   private long attempts;
   private long lostToken = -1;
@@ -343,12 +344,15 @@ final class Candidacy implements RunningRecipe {
       release();
     } else if (current == null || state != State.RUNNING) {
       return;
-    } else if (current.tenure.finishing) {
+    } else if (inGrace) {
       if (grace.isZero()) {
         endGrace(current, cause);
       }
     } else if (!current.tenure.isHeld()) {
       abort(current, current.tenure.explainLoss(), "");
+    } else if (stop.deadline() == Stop.Deadline.NEVER) {
+      current.tenure.finishing = true;
+      current.work.finish();
     } else if (grace.isZero()) {
       abort(
           current, cause, isAbandoned() ? "" : "; set shutdownGrace to let a running tick finish");
@@ -359,6 +363,7 @@ final class Candidacy implements RunningRecipe {
 
   private void beginGrace(Held current, String cause, Duration grace) {
     inState = Duration.ZERO;
+    inGrace = true;
     current.tenure.finishing = true;
     try {
       listener.cancelled(
@@ -404,6 +409,7 @@ final class Candidacy implements RunningRecipe {
     waiting = next == State.COMPETING;
     inState = Duration.ZERO;
     grantSeen = false;
+    inGrace = false;
     acquiring = null;
     alarm.cancel();
   }
@@ -421,7 +427,7 @@ final class Candidacy implements RunningRecipe {
       // No loss is reported if another handle has released the lease, or a closing provider.
       if (!current.tenure.isHeld()) {
         abort(current, current.tenure.explainLoss(), "");
-      } else if (current.tenure.finishing && elapsed.compareTo(parts.grace().length()) > 0) {
+      } else if (inGrace && elapsed.compareTo(parts.grace().length()) > 0) {
         graceElapsed(current);
       }
     } else if (state == State.COMPETING
@@ -584,7 +590,9 @@ final class Candidacy implements RunningRecipe {
       rest = parts.retryDelay().next();
     }
     try {
-      listener.ended(cancelled, end.failure());
+      if (!end.moves()) { // A job has logged why it moves.
+        listener.ended(cancelled, end.failure());
+      }
       if (!cancelled) {
         countOutcome(end.failure());
       }

@@ -10,6 +10,7 @@ import io.leasehold.Subscription;
 import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.internal.concurrent.Restartable;
 import io.leasehold.internal.concurrent.RunningRecipe.Handle;
+import io.leasehold.internal.concurrent.RunningWork;
 import io.leasehold.internal.concurrent.ShutdownSafeLogger;
 import io.leasehold.internal.concurrent.Stop;
 import io.leasehold.internal.concurrent.ThreadContext;
@@ -100,16 +101,17 @@ public final class Singleton implements AutoCloseable {
 
   private Singleton(Builder options, Task task) {
     LeaseSettings settings = options.settings;
+    Timer timer = RunningWork.timerOf(options.provider, options.timer);
     this.parts =
         new SingletonParts(
             options.provider,
             settings,
             task,
-            options.job.plan(options.timer, options.random),
+            options.job.plan(timer, options.random),
             options.listener == null ? new SingletonLog(settings.name()) : options.listener,
-            TimerUse.of(options.timer),
+            TimerUse.of(timer),
             new RetryDelay(options.retryInterval, options.random),
-            new ShutdownGrace(options.grace, options.timer, () -> latestStart.get().stream()),
+            new ShutdownGrace(options.grace, timer, () -> latestStart.get().stream()),
             options.stopOnJvmShutdown,
             new TaskCounts(),
             new JobStatus());
@@ -162,6 +164,17 @@ public final class Singleton implements AutoCloseable {
     return Optional.ofNullable(singleton.parts)
         .map(SingletonParts::grace)
         .orElse(ShutdownGrace.NONE);
+  }
+
+  /**
+   * Ends a job's start once its running tick has ended, however long that takes. A later stop still
+   * begins the grace.
+   *
+   * @hidden
+   */
+  @Internal
+  public static CompletionStage<Void> stopAfterTick(Singleton job) {
+    return requireNonNull(job.latest, "not started").stop(Stop.AFTER_TICK);
   }
 
   /**
@@ -601,7 +614,8 @@ public final class Singleton implements AutoCloseable {
 
     /**
      * Sets the timer, which the singleton does not close. The default is a real-time timer whose
-     * threads all recipes share. In a test, use {@link io.leasehold.memory.InMemoryCluster#timer}.
+     * threads all recipes share, or on virtual time the node's {@link
+     * io.leasehold.memory.InMemoryCluster#timer}.
      */
     public Builder timer(Timer other) {
       this.timer = requireNonNull(other, "other");

@@ -15,7 +15,7 @@ final class Tenure {
   final Lease lease;
   final long token;
 
-  /** Whether a grace has begun. */
+  /** Whether the work was asked to finish, as at the beginning of a grace. */
   volatile boolean finishing;
 
   private volatile boolean over;

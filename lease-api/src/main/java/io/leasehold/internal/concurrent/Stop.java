@@ -15,6 +15,8 @@ public record Stop(String cause, Deadline deadline, Outcome lease, Duration cool
 
   /** When running work is aborted. Of several stops, the later constant applies. */
   public enum Deadline {
+    /** A job's running tick takes as long as it needs. */
+    NEVER,
     AFTER_GRACE,
     /** The same, for a caller that blocks, and so cannot advance a virtual time. */
     AFTER_REAL_GRACE,
@@ -37,7 +39,8 @@ public record Stop(String cause, Deadline deadline, Outcome lease, Duration cool
     EXPIRES
   }
 
-  public static final Stop NONE = new Stop("", Deadline.AFTER_GRACE, Outcome.UNCHANGED);
+  public static final Stop NONE = new Stop("", Deadline.NEVER, Outcome.UNCHANGED);
+  public static final Stop AFTER_TICK = new Stop("shutting down", Deadline.NEVER, Outcome.RELEASED);
   public static final Stop CLOSE =
       new Stop("shutting down", Deadline.AFTER_GRACE, Outcome.RELEASED);
   static final Stop PROVIDER_CLOSE =
