@@ -1,14 +1,19 @@
 package io.leasehold.singleton;
 
 import io.leasehold.Lease;
+import io.leasehold.SavedCheckpoint;
 import io.leasehold.internal.job.Alarm;
+import io.leasehold.internal.job.GroupKey;
 import io.leasehold.internal.job.JobHost;
 import io.leasehold.internal.job.JobPlan;
 import io.leasehold.internal.job.JobRecord;
+import io.leasehold.internal.job.JobRules;
 import io.leasehold.internal.job.JobStart;
+import io.leasehold.internal.job.Timetable;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +40,9 @@ final class ScheduledJob {
   private volatile boolean announced;
   private int rounds;
 
+  /** Whether the group still lists the key; null until the current grant has asked. */
+  private volatile @Nullable CompletableFuture<Boolean> listed;
+
   ScheduledJob(
       SingletonParts parts,
       JobPlan plan,
@@ -59,6 +67,24 @@ final class ScheduledJob {
     return recordSeen ? now : startedAt.minusMillis(1);
   }
 
+  /**
+   * Returns whether a grant that has found no record may create one, and otherwise wakes it later.
+   * A key's record may have been retired, so only a later read of its group's source can tell.
+   */
+  boolean mayCreateRecord(Runnable wake) {
+    GroupKey key = parts.key().orElse(null);
+    if (key == null) {
+      return true;
+    }
+    CompletableFuture<Boolean> answer = listed;
+    if (answer == null) {
+      answer = key.isListedByNextRead().toCompletableFuture();
+      listed = answer;
+      var _ = answer.thenRun(wake);
+    }
+    return answer.getNow(false);
+  }
+
   void sawRecord() {
     recordSeen = true;
   }
@@ -70,17 +96,40 @@ final class ScheduledJob {
       var _ =
           CompletableFuture.completedFuture(lease)
               .thenCompose(it -> it.checkpoint(0).readAsync())
-              .thenAccept(saved ->
-                  saved
-                      .filter(it -> it.text().startsWith(JobRecord.TAG))
-                      .ifPresent(_ -> sawRecord()))
+              .thenAccept(saved -> found(saved.map(SavedCheckpoint::text)))
               .whenComplete((_, _) -> lookupPending = false);
+    }
+  }
+
+  private void found(Optional<String> text) {
+    if (text.filter(it -> it.startsWith(JobRecord.TAG)).isPresent()) {
+      sawRecord();
+    }
+    if (!announced && parts.key().isEmpty()) {
+      announced = true;
+      // On the timer, because a calendar is application code.
+      var _ = start.timer().schedule(Duration.ZERO, () -> announce(text));
+    }
+  }
+
+  /** Reviews the record as its holder will, because the schedule may have changed. */
+  private void announce(Optional<String> text) {
+    JobRules rules = start.plan().rules();
+    try {
+      (text.isPresent()
+              ? text.flatMap(JobRecord::parse)
+              : Optional.of(rules.create(startedAt.minusMillis(1), 0)))
+          .map(stored -> rules.review(stored, start.now()).record())
+          .ifPresent(start.plan().log()::scheduled);
+    } catch (Timetable.FailedException logged) {
+      // The next tick is unknown.
     }
   }
 
   JobLoop newLoop(Tenure tenure, Runnable onEnd) {
     JobLoop next = new JobLoop(this, tenure, onEnd);
     loop = next;
+    listed = null;
     return next;
   }
 
@@ -100,10 +149,6 @@ final class ScheduledJob {
   private void followCalendar() {
     Instant next = start.plan().schedule().follow(start.now());
     calendar.set(next, start.now());
-    if (!announced) {
-      announced = true;
-      start.plan().schedule().nextAfter(start.now()).ifPresent(start.plan().log()::scheduled);
-    }
   }
 
   /**

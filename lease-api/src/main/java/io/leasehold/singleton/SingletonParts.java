@@ -2,11 +2,13 @@ package io.leasehold.singleton;
 
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
+import io.leasehold.internal.job.GroupKey;
 import io.leasehold.internal.job.JobPlan;
 import io.leasehold.internal.job.JobStatus;
 import io.leasehold.internal.singleton.ShutdownGrace;
 import io.leasehold.internal.singleton.SingletonListener;
 import io.leasehold.internal.time.TimerUse;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,4 +29,10 @@ record SingletonParts(
     ShutdownGrace grace,
     boolean stopsAtExit,
     TaskCounts counts,
-    JobStatus status) {}
+    JobStatus status) {
+
+  /** Returns the key of a job that is part of a group. */
+  Optional<GroupKey> key() {
+    return listener instanceof GroupKey key ? Optional.of(key) : Optional.empty();
+  }
+}

@@ -14,6 +14,7 @@ final class TickObserver implements TaskRun.Observer {
   final TaskRun run;
   private final SingletonParts parts;
   private final TickLog log;
+  private final AttemptLog attempt;
   private final Runnable wake;
   private final Ticker ticker;
   private final long startNanos;
@@ -21,11 +22,13 @@ final class TickObserver implements TaskRun.Observer {
 
   record Result(Outcome outcome, String error) {}
 
-  TickObserver(SingletonParts parts, JobStart job, Tenure tenure, Instant tick, Runnable wake) {
+  TickObserver(ScheduledJob owner, Tenure tenure, Instant tick, Runnable wake) {
+    JobStart job = owner.start;
+    this.parts = owner.parts;
+    this.attempt = new AttemptLog(owner, tick);
     this.run =
         new TaskRun(
             parts.task(), tenure, new TaskRun.Tick(tick, job.plan().timeout()), job.timer(), this);
-    this.parts = parts;
     this.log = job.plan().log();
     this.wake = wake;
     this.ticker = job.timer() instanceof Ticker virtual ? virtual : System::nanoTime;
@@ -48,7 +51,9 @@ final class TickObserver implements TaskRun.Observer {
     if (run.hasTimedOut()) {
       parts.counts().failed();
     }
-    log.cancelled(run.tickTime(), reason);
+    if (!run.hasTimedOut() || !attempt.repeats(reason)) {
+      log.cancelled(run.tickTime(), reason);
+    }
   }
 
   @Override
@@ -78,7 +83,9 @@ final class TickObserver implements TaskRun.Observer {
     parts.counts().finished(ticker.nanos() - startNanos);
     try {
       if (failure != null) {
-        log.failed(run.tickTime(), failure);
+        attempt.failed(failure, aborted);
+      } else if (aborted == null) {
+        attempt.succeeded();
       }
     } finally {
       run.close();

@@ -78,7 +78,8 @@ final class SlowStartTest {
   @Test
   void jobNamesItsNextTickOnceAlsoWithoutTheLease() {
     LeaseProvider leases = cluster.node("a");
-    cluster.disconnect("a");
+    var _ =
+        cluster.node("b").lease(LeaseSettings.of("nightly", "b", Duration.ofSeconds(10))).acquire();
     try (Warnings log = Warnings.about("nightly is scheduled")) {
       var _ =
           Singleton.builder(leases, LeaseSettings.of("nightly", "a", Duration.ofSeconds(10)))

@@ -72,7 +72,7 @@ final class TickReportsTest extends JobTestBase {
     job.last().ended.completeExceptionally(new IOException("no database"));
     time.runDue();
 
-    assertThat(log.onlyMessage()).endsWith("failed in its tick of 1970-01-01T00:00:00Z");
+    assertThat(log.onlyMessage()).contains("failed in its tick of 1970-01-01T00:00:00Z");
     assertThat(singleton.statistics().toString())
         .contains("taskStarts=1, taskFailures=1, failing=true, stuck=false");
   }

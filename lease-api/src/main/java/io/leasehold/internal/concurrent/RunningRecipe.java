@@ -4,13 +4,16 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** One start of a singleton or a partition worker, as {@link RunningWork} sees it. Thread-safe. */
+/**
+ * One start of a singleton, a partition worker or a job group, as {@link RunningWork} sees it.
+ * Thread-safe.
+ */
 public interface RunningRecipe {
 
   /**
    * The object that the application has built.
    *
-   * @param recipe a {@code Singleton} or {@code Partitions}
+   * @param recipe a {@code Singleton}, {@code Partitions} or {@code JobGroup}
    */
   record Handle(Object recipe, Restartable starts) {}
 

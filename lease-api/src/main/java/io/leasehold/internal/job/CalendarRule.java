@@ -5,6 +5,7 @@ import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -51,6 +52,13 @@ public record CalendarRule(ZoneId zone, UnaryOperator<ZonedDateTime> next) {
     return result.equals(second) ? call(second.plusNanos(LAST_NANO)) : result;
   }
 
+  /** Returns the next ticks, of which any beyond the end are {@link Timetable#NEVER}. */
+  public List<Instant> ticksAfter(Instant time, int count) {
+    return Stream.iterate(after(time), tick -> tick.equals(Timetable.NEVER) ? tick : after(tick))
+        .limit(count)
+        .toList();
+  }
+
   private Instant call(Instant time) {
     ZonedDateTime from = time.atZone(zone);
     ZonedDateTime result = next.apply(from);
@@ -64,7 +72,7 @@ public record CalendarRule(ZoneId zone, UnaryOperator<ZonedDateTime> next) {
   }
 
   /** Rejects a function that never had a time, or does not advance in its first two steps. */
-  void check(Instant now) {
+  public void check(Instant now) {
     try {
       Instant first = after(now);
       if (!first.equals(Timetable.NEVER)) {

@@ -15,11 +15,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state that the jobs of one provider share, so that an idle job has no thread and no periodic
- * task: the limit of ticks, and the periodic check. Thread-safe.
+ * task: the limit of ticks, the periodic check, and the logged stack traces. Thread-safe.
  */
 public final class JobHost {
 
   public final TickSlots slots;
+  public final SharedTraces traces = new SharedTraces();
 
   private final Map<Key, Checks> checks = new HashMap<>();
 

@@ -116,7 +116,8 @@ public final class JobOptions {
     return new JobPlan(schedule, rules, used, timer, random, timeout, log);
   }
 
-  private static InstantSource defaultClock(@Nullable Timer timer) {
+  /** Returns the wall clock of a job that sets none. */
+  public static InstantSource defaultClock(@Nullable Timer timer) {
     return TimerDecorator.virtualTimeBehind(timer)
         .<InstantSource>map(time -> () -> Instant.EPOCH.plusNanos(time.nanos()))
         .orElseGet(InstantSource::system);

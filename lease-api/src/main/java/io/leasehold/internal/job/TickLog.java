@@ -3,10 +3,12 @@ package io.leasehold.internal.job;
 import io.leasehold.internal.concurrent.ShutdownSafeLogger;
 import io.leasehold.internal.job.JobRules.Report;
 import io.leasehold.internal.singleton.StuckTask;
+import io.leasehold.internal.text.Causes;
 import io.leasehold.internal.text.DurationText;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 
 /** The log of the job with this name. A healthy job logs its start, and nothing for its ticks. */
 public record TickLog(String name, boolean atLeastOnce) {
@@ -14,16 +16,38 @@ public record TickLog(String name, boolean atLeastOnce) {
   private static final System.Logger LOGGER =
       ShutdownSafeLogger.of("io.leasehold.singleton.Singleton");
 
-  public void scheduled(Instant next) {
-    log(Level.INFO, "is scheduled; its next tick is at " + next);
+  public void scheduled(JobRecord record) {
+    record.owedTick().ifPresent(it -> log(Level.INFO, "is scheduled; its next tick is at " + it));
   }
 
   public void report(Report report) {
     log(report.level(), report.text());
   }
 
-  public void failed(Instant tick, Throwable cause) {
-    error("failed in its tick of " + tick, cause);
+  /**
+   * Logs a failure with its message.
+   *
+   * @param attempt names the attempt, and what follows it
+   * @param traceOf the job whose line has the stack trace; empty to log it here
+   */
+  public void failed(Instant tick, String attempt, Throwable cause, Optional<String> traceOf) {
+    String text = "failed in its tick of %s (%s): %s".formatted(tick, attempt, Causes.line(cause));
+    if (traceOf.isPresent()) {
+      log(Level.ERROR, "%s; the stack trace was logged for %s".formatted(text, traceOf.get()));
+    } else {
+      error(text, cause);
+    }
+  }
+
+  public void failedAgain(Instant tick, String attempt, String error) {
+    log(Level.DEBUG, "failed again in its tick of %s (%s): %s".formatted(tick, attempt, error));
+  }
+
+  public void recovered(Instant tick, String attempt) {
+    log(
+        Level.INFO,
+        "succeeded in its tick of %s (%s), after a failure or a missed tick"
+            .formatted(tick, attempt));
   }
 
   public void cancelled(Instant tick, String reason) {

@@ -37,8 +37,9 @@ public final class Ticks {
   private static final String INFIX = "/tick/";
   private static final Pattern SUFFIX = Pattern.compile(INFIX + "-?\\d+$");
   private static final int DIGITS_MAX = 11;
-  private static final int NAME_BYTES_MAX =
-      LeaseLimits.NAME_BYTES_MAX - INFIX.length() - DIGITS_MAX;
+
+  /** The maximum length of a job's name, in UTF-8 bytes. */
+  public static final int NAME_BYTES_MAX = LeaseLimits.NAME_BYTES_MAX - INFIX.length() - DIGITS_MAX;
 
   private final String name;
   private final long periodMillis;
