@@ -219,6 +219,9 @@ final class JobLoop implements Work {
     if (saved == null || !requests.poll()) {
       return;
     }
+    if (saved.isEmpty() && !owner.mayCreateRecord(wake)) {
+      return;
+    }
     JobRecord stored = saved.flatMap(it -> JobRecord.parse(it.text())).orElse(null);
     if (saved.isPresent() && stored == null) {
       rejectUnknown(saved.get());
@@ -359,7 +362,7 @@ final class JobLoop implements Work {
   }
 
   private void run(Instant tick) {
-    running = new TickObserver(owner.parts, job, tenure, tick, this::resume);
+    running = new TickObserver(owner, tenure, tick, this::resume);
     job.status().setUnsaved(null);
     running.start(tenure);
     pollRun();
