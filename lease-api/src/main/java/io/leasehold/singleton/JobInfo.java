@@ -4,6 +4,7 @@ import io.leasehold.LeaseStatus;
 import io.leasehold.SavedCheckpoint;
 import io.leasehold.internal.job.JobRecord;
 import io.leasehold.internal.job.JobRequest;
+import io.leasehold.internal.job.PauseSwitch;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -11,6 +12,30 @@ import org.jspecify.annotations.Nullable;
 
 /** The stored state of a job, as {@link Jobs#list} read it. Immutable. */
 public final class JobInfo {
+
+  /** The first of these that applies to a job. */
+  public enum State {
+    /** This release cannot read the record. */
+    UNKNOWN,
+    /** See {@link JobInfo#pause}. An attempt may still be running. */
+    PAUSED,
+    /** See {@link JobInfo#failing}. */
+    FAILING,
+    /** No instance holds the job. */
+    UNOWNED,
+    /** The holder is running a tick. */
+    RUNNING,
+    /** The holder waits for a tick. */
+    IDLE
+  }
+
+  /**
+   * A confirmed pause.
+   *
+   * @param since when it was requested
+   * @param by who requested it; empty once a later pause or resume is pending
+   */
+  public record Pause(Instant since, String by) {}
 
   /** The outcome of a tick, or of one attempt. */
   public enum Outcome {
@@ -26,7 +51,7 @@ public final class JobInfo {
     SKIPPED,
     /** A job with {@code atLeastOnce()} gave up the tick. */
     ABANDONED,
-    /** An operator skipped the tick. */
+    /** An operator skipped the tick, or it fell into a pause. */
     DISMISSED
   }
 
@@ -78,17 +103,20 @@ public final class JobInfo {
   private final SavedCheckpoint saved;
   private final Optional<JobRecord> record;
   private final Optional<SavedCheckpoint> request;
+  private final Optional<PauseSwitch> wanted;
   private final Optional<LeaseStatus> holder;
   private final Instant now;
 
   JobInfo(
       SavedCheckpoint saved,
       @Nullable SavedCheckpoint request,
+      @Nullable SavedCheckpoint pause,
       @Nullable LeaseStatus holder,
       Instant now) {
     this.saved = saved;
     this.record = JobRecord.parse(saved.text());
     this.request = Optional.ofNullable(request);
+    this.wanted = Optional.ofNullable(pause).flatMap(PauseSwitch::parse);
     this.holder = Optional.ofNullable(holder);
     this.now = now;
   }
@@ -109,6 +137,44 @@ public final class JobInfo {
    */
   public boolean known() {
     return record.isPresent();
+  }
+
+  /** Returns the state that {@code leasehold jobs} shows. */
+  public State state() {
+    if (!known()) {
+      return State.UNKNOWN;
+    } else if (pause().isPresent()) {
+      return State.PAUSED;
+    } else if (failing()) {
+      return State.FAILING;
+    } else if (holder.isEmpty()) {
+      return State.UNOWNED;
+    }
+    return runningTick().isPresent() ? State.RUNNING : State.IDLE;
+  }
+
+  /** Returns the {@linkplain Jobs#pause pause}, once it is confirmed. */
+  public Optional<Pause> pause() {
+    return record
+        .map(JobRecord::pause)
+        .map(pause ->
+            new Pause(
+                pause.since(),
+                wanted.filter(it -> it.token() == pause.token()).map(PauseSwitch::by).orElse("")));
+  }
+
+  /** Returns whether a pause is stored that no holder has confirmed yet. */
+  public boolean pausePending() {
+    return unconfirmed().filter(PauseSwitch::paused).isPresent();
+  }
+
+  /** Returns whether a resume is stored that no holder has confirmed yet. */
+  public boolean resumePending() {
+    return unconfirmed().filter(it -> !it.paused()).isPresent();
+  }
+
+  private Optional<PauseSwitch> unconfirmed() {
+    return record.flatMap(stored -> wanted.filter(it -> !it.isConfirmedBy(stored)));
   }
 
   /** Returns the latest attempt that has ended, or the latest missed tick. */
@@ -169,7 +235,7 @@ public final class JobInfo {
 
   /**
    * Returns whether there is a {@link #failedTick}, a tick was abandoned in the last ten minutes,
-   * or the record is {@linkplain #inFuture in the future}.
+   * or the record is {@linkplain #inFuture in the future}. A paused job is not failing.
    */
   public boolean failing() {
     return record.filter(it -> it.isFailing(now)).isPresent();
@@ -226,11 +292,12 @@ public final class JobInfo {
 
   @Override
   public String toString() {
-    return "JobInfo[name=%s, known=%s, failing=%s, last=%s, nextTick=%s, request=%s]"
+    return "JobInfo[name=%s, known=%s, failing=%s, pause=%s, last=%s, nextTick=%s, request=%s]"
         .formatted(
             name(),
             known(),
             failing(),
+            pause().orElse(null),
             last().orElse(null),
             nextTick().orElse(null),
             request().orElse(null));

@@ -16,6 +16,7 @@ import io.leasehold.internal.job.JobRules;
 import io.leasehold.internal.job.JobRules.Change;
 import io.leasehold.internal.job.JobStart;
 import io.leasehold.internal.job.JobStatus;
+import io.leasehold.internal.job.PauseSwitch;
 import io.leasehold.internal.job.StoreCall;
 import io.leasehold.internal.job.TickSlots;
 import io.leasehold.internal.job.Timetable;
@@ -231,6 +232,10 @@ final class JobLoop implements Work {
             : job.status().withUnsavedEnd(stored, saved.orElseThrow().fencingToken());
     boolean restored = saved.filter(SavedCheckpoint::restored).isPresent();
     Change change = rules.adopt(found, restored, now, job.jitter());
+    Optional<PauseSwitch> pause = requests.pause();
+    if (pause.isPresent()) {
+      change = change.then(rules.afterResume(change.record(), pause.get(), now));
+    }
     if (change.record().equals(stored) && !restored) {
       recorded(change.record());
       wake();
@@ -258,6 +263,11 @@ final class JobLoop implements Work {
   }
 
   private void decide(JobRecord stored, Instant now) {
+    Optional<PauseSwitch> pause = requests.pause().filter(it -> !it.isConfirmedBy(stored));
+    if (pause.isPresent()) {
+      save(rules.follow(stored, pause.get(), now));
+      return;
+    }
     requests.deleteIfUsed(stored.acknowledged(), now);
     Optional<JobRequest> request = requests.pending(stored.acknowledged());
     if (request.isPresent()) {

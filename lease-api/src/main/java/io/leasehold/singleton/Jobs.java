@@ -1,30 +1,32 @@
 package io.leasehold.singleton;
 
+import static io.leasehold.singleton.StoredJob.invalid;
+import static io.leasehold.singleton.StoredJob.isRecord;
+import static io.leasehold.singleton.StoredJob.isRequest;
+import static io.leasehold.singleton.StoredJob.noRecord;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
-import io.leasehold.Checkpoint;
 import io.leasehold.InvalidLeaseArgumentException;
-import io.leasehold.Lease;
 import io.leasehold.LeaseDeniedException;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseLimits;
 import io.leasehold.LeaseProvider;
-import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.SavedCheckpoint;
 import io.leasehold.internal.concurrent.Futures;
+import io.leasehold.internal.job.JobPosition;
 import io.leasehold.internal.job.JobRecord;
 import io.leasehold.internal.job.JobRequest;
+import io.leasehold.internal.job.PauseSwitch;
 import io.leasehold.internal.provider.Arguments;
-import io.leasehold.internal.provider.RandomIds;
-import io.leasehold.internal.provider.ReleaseAfterWork;
 import io.leasehold.internal.text.DurationFormat;
 import io.leasehold.internal.text.Quoted;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,10 +42,10 @@ import java.util.function.Function;
  * Lists and administers scheduled jobs, as {@code leasehold jobs} does. It works on the jobs'
  * records, so no instance needs to run. Thread-safe.
  *
- * <p>A change is a <em>request</em>, which the store keeps until the job's holder acts on it. A
- * completed stage means that the request is stored, and {@link JobInfo#request} shows whether it is
- * still pending. A request cancels no running tick, and a restore drops it. A remote client needs
- * the right to revoke, and a member writes each change to its audit log.
+ * <p>A run, skip or removal is a <em>request</em>, which the store keeps until the job's holder
+ * acts on it. A completed stage means that the request is stored, and {@link JobInfo#request} shows
+ * whether it is still pending. A request cancels no running tick, and a restore drops it. A remote
+ * client needs the right to revoke, and a member writes each change to its audit log.
  *
  * <p>Stages fail without effect with:
  *
@@ -59,10 +61,7 @@ import java.util.function.Function;
  */
 public final class Jobs {
 
-  private static final Duration REQUEST_TTL = Duration.ofSeconds(10);
-
-  /** Outlasts the lease of an operator or holder that has died while it handled a request. */
-  private static final Duration REQUEST_WAIT = Duration.ofMinutes(1);
+  private static final String REMOVAL = "an operator removes the job";
 
   /**
    * The result of {@link #remove}.
@@ -71,6 +70,23 @@ public final class Jobs {
    * @param dropped the pending request that the removal has replaced
    */
   public record Removal(boolean done, Optional<JobInfo.Request> dropped) {}
+
+  /**
+   * The result of a pause or resume by prefix. Each job is in one of the three, in the order of
+   * {@link #list}.
+   *
+   * @param changed the jobs that this call has paused or resumed, and that have confirmed it
+   * @param unchanged the jobs for which that was requested before, and is confirmed
+   * @param failed for each other job, a message that says why it is rejected or unconfirmed
+   */
+  public record Changes(List<String> changed, List<String> unchanged, Map<String, String> failed) {
+    /** Copies the collections. */
+    public Changes {
+      changed = List.copyOf(changed);
+      unchanged = List.copyOf(unchanged);
+      failed = Collections.unmodifiableMap(new LinkedHashMap<>(failed));
+    }
+  }
 
   private final LeaseProvider leases;
   private final InstantSource clock;
@@ -131,7 +147,11 @@ public final class Jobs {
           return records.values().stream()
               .map(it ->
                   new JobInfo(
-                      it, requests.get(JobRequest.leaseOf(it.name())), holders.get(it.name()), now))
+                      it,
+                      requests.get(JobRequest.leaseOf(it.name())),
+                      requests.get(PauseSwitch.leaseOf(it.name())),
+                      holders.get(it.name()),
+                      now))
               .toList();
         });
   }
@@ -148,6 +168,65 @@ public final class Jobs {
           return page.size() < size
               ? completedStage(true)
               : readPages(read, size, name, name.apply(page.getLast()), action);
+        });
+  }
+
+  /**
+   * Pauses a job. A running attempt finishes. Once the stage has succeeded, no other starts on any
+   * instance until {@link #resume}, except for one attempt per later {@link #run(String) run}. A
+   * run that was requested earlier waits for the resume. A paused job gives up no tick, and is not
+   * failing. The pause survives restarts, and is part of a backup.
+   *
+   * @param by who pauses the job, for {@link JobInfo#pause}; shortened to one line of 128 bytes
+   * @return completes with false if the pause was already stored. Fails with {@link
+   *     io.leasehold.LeaseIndeterminateException} if the holder does not confirm within about 15 s.
+   *     The pause then stays pending, and the call can be repeated
+   */
+  public CompletionStage<Boolean> pause(String job, String by) {
+    return pauses(by).change(job);
+  }
+
+  /**
+   * Ends a {@link #pause}, with the same results. By default the job then runs its latest tick, and
+   * dismisses the others. With {@code atLeastOnce()} it catches up as after a downtime, and so
+   * abandons ticks that are seven days old.
+   */
+  public CompletionStage<Boolean> resume(String job) {
+    return resumes().change(job);
+  }
+
+  /**
+   * Like {@link #pause}, for the jobs that {@link #list} returns now. Check {@link Changes#failed}.
+   * If the stage fails, as in an outage, some jobs may be paused; repeat the call.
+   */
+  public CompletionStage<Changes> pauseAll(String prefix, String by) {
+    JobPauses pauses = pauses(by);
+    return names(prefix).thenCompose(pauses::changeAll);
+  }
+
+  /** Like {@link #pauseAll}, for {@link #resume}. */
+  public CompletionStage<Changes> resumeAll(String prefix) {
+    return names(prefix).thenCompose(resumes()::changeAll);
+  }
+
+  private JobPauses pauses(String by) {
+    Arguments.check("by", LeaseLimits.faultInOwner(by));
+    return new JobPauses(leases, clock, true, by);
+  }
+
+  private JobPauses resumes() {
+    return new JobPauses(leases, clock, false, "");
+  }
+
+  private CompletionStage<List<String>> names(String prefix) {
+    return list(prefix)
+        .thenApply(jobs -> {
+          if (jobs.isEmpty()) {
+            throw new InvalidLeaseArgumentException(
+                "prefix",
+                Quoted.text(prefix) + " matches no job; list the jobs to check their names");
+          }
+          return jobs.stream().map(JobInfo::name).toList();
         });
   }
 
@@ -195,7 +274,7 @@ public final class Jobs {
       fault = "is in the future; name a past tick";
     } else {
       fault =
-          "is after %s, where job %s stands; name an earlier tick, or start the job, which then handles the ticks that are due"
+          "is after %s, where job %s stands; name an earlier tick, or resume or start the job, which then handles the ticks that are due"
               .formatted(record.settled(), Quoted.text(job));
     }
     throw new InvalidLeaseArgumentException("tick", tick + " " + fault);
@@ -223,29 +302,36 @@ public final class Jobs {
       String job,
       BiFunction<JobRecord, Instant, JobRequest> request,
       Function<JobRecord, Instant> choose) {
-    return exclusively(
+    return StoredJob.exclusively(
+        leases,
         job,
         state -> {
-          JobRecord record =
-              JobRecord.parse(state.saved().orElseThrow(() -> noRecord(job)).text())
-                  .orElseThrow(() ->
-                      invalid(
-                          job,
-                          "has a record that this release cannot read; use the release that runs the job, or remove the record"));
+          JobRecord record = state.knownRecord();
           Instant tick = choose.apply(record);
           if (state.pending().isPresent()) {
             throw new LeaseUnavailableException(
-                "job %s has a pending %s; try again once an instance of the job has acted on that"
-                    .formatted(Quoted.text(job), state.pending().get()));
+                "job %s has a pending %s; try again once an instance of the job has acted on that%s"
+                    .formatted(
+                        Quoted.text(job),
+                        state.pending().get(),
+                        record.heldRun().isPresent() ? ", which may need a resume" : ""));
           }
-          return state.save(request.apply(record, tick)).thenApply(_ -> tick);
+          JobRequest next = request.apply(record, tick);
+          Optional<Instant> held = record.heldRun().filter(it -> !it.equals(tick));
+          if (next instanceof JobRequest.Run && held.isPresent()) {
+            throw new LeaseUnavailableException(
+                "job %s is paused with an earlier request to run the tick of %s; request that tick first, or resume the job"
+                    .formatted(Quoted.text(job), held.get()));
+          }
+          return state.save(next).thenApply(_ -> tick);
         });
   }
 
   /**
    * Removes a job's record, even an unknown one, with the ticks that it owes and any request. If an
-   * instance holds the job, this requests that it start again as a new job. A record that is
-   * {@linkplain JobInfo#inFuture in the future} is rejected, because it keeps ticks from repeating.
+   * instance holds the job, this requests that it start again as a new job, which keeps a pause.
+   * Otherwise the pause is removed too. The position stays. A record that is {@linkplain
+   * JobInfo#inFuture in the future} is rejected, because it keeps ticks from repeating.
    */
   public CompletionStage<Removal> remove(String job) {
     return remove(job, false);
@@ -259,46 +345,92 @@ public final class Jobs {
     return remove(job, true);
   }
 
-  private CompletionStage<Removal> remove(String job, boolean force) {
-    return exclusively(
+  /**
+   * Like {@link #remove}, or with {@code force} like {@link #forceRemove}, and also deletes the
+   * job's {@linkplain SingletonContext#checkpoint position}, even if the record is already gone. It
+   * fails without effect while an attempt uses the position.
+   */
+  public CompletionStage<Removal> removeWithPosition(String job, boolean force) {
+    return StoredJob.exclusively(
+        leases,
         job,
         state -> {
-          boolean hasRequest = state.request().filter(Jobs::isRequest).isPresent();
-          if (state.saved().isEmpty() && !hasRequest) {
-            throw noRecord(job);
-          }
-          if (!force) {
-            state.record().ifPresent(it -> rejectIfInFuture(job, it));
-          }
-          Optional<JobInfo.Request> dropped =
-              state
-                  .saved()
-                  .flatMap(it ->
-                      new JobInfo(it, state.request().orElse(null), null, clock.instant())
-                          .request())
-                  .filter(it -> it.action() != JobInfo.Request.Action.REMOVE);
-          JobRequest remove = new JobRequest.Remove(force);
-          // An old request must not outlive the record that acknowledges it, so it is replaced
-          // first. Otherwise the deletion is first, because a full store accepts no new checkpoint.
-          CompletionStage<Boolean> done =
-              hasRequest
-                  ? state
-                      .save(remove)
-                      .thenCompose(_ -> deleteIfFree(job))
-                      .thenCompose(gone ->
-                          gone ? yields(true, state.slot().deleteAsync()) : completedStage(false))
-                  : deleteIfFree(job)
-                      .thenCompose(
-                          gone -> gone ? completedStage(true) : yields(false, state.save(remove)));
-          return done.thenApply(it -> new Removal(it, dropped));
+          rejectIfInFuture(state, force);
+          state.request().ifPresent(state::rejectIfForeign);
+          return deletePosition(job).thenCompose(deleted -> remove(state, force, deleted));
         });
   }
 
-  private void rejectIfInFuture(String job, JobRecord record) {
+  private CompletionStage<Boolean> deletePosition(String job) {
+    String name = JobPosition.leaseOf(job);
+    return leases
+        .inspector()
+        .findCheckpoint(name)
+        .thenCompose(saved ->
+            saved.filter(it -> !isRecord(it)).isEmpty()
+                ? completedStage(false)
+                : deleteIfFree(name)
+                    .thenApply(gone -> {
+                      if (!gone) {
+                        throw new LeaseUnavailableException(
+                            "the position of job %s cannot be deleted now, as while an attempt uses it; pause the job, and try again once the attempt has ended"
+                                .formatted(Quoted.text(job)));
+                      }
+                      return true;
+                    }));
+  }
+
+  private CompletionStage<Removal> remove(String job, boolean force) {
+    return StoredJob.exclusively(
+        leases,
+        job,
+        state -> {
+          rejectIfInFuture(state, force);
+          return remove(state, force, false);
+        });
+  }
+
+  private CompletionStage<Removal> remove(StoredJob state, boolean force, boolean hadPosition) {
+    String job = state.name();
+    boolean hasRequest = state.request().filter(StoredJob::isRequest).isPresent();
+    boolean hasSwitch = state.pause().filter(StoredJob::isRequest).isPresent();
+    if (state.saved().isEmpty() && !hasRequest && !hasSwitch && !hadPosition) {
+      throw noRecord(job);
+    }
+    Optional<JobInfo.Request> dropped =
+        state
+            .saved()
+            .flatMap(it ->
+                new JobInfo(it, state.request().orElse(null), null, null, clock.instant())
+                    .request())
+            .filter(it -> it.action() != JobInfo.Request.Action.REMOVE);
+    JobRequest remove = new JobRequest.Remove(force, state.hasPause());
+    // An old request must not outlive the record that acknowledges it, so it is replaced
+    // first. Otherwise the deletion is first, because a full store accepts no new checkpoint.
+    CompletionStage<Boolean> done =
+        hasRequest
+            ? state
+                .save(remove)
+                .thenCompose(_ -> deleteIfFree(job))
+                .thenCompose(
+                    gone -> gone ? yields(true, state.slot().deleteAsync()) : completedStage(false))
+            : deleteIfFree(job)
+                .thenCompose(
+                    gone -> gone ? completedStage(true) : yields(false, state.save(remove)));
+    return done.thenCompose(gone ->
+            gone && hasSwitch
+                ? yields(
+                    true, leases.inspector().deleteCheckpoint(PauseSwitch.leaseOf(job), REMOVAL))
+                : completedStage(gone))
+        .thenApply(it -> new Removal(it, dropped));
+  }
+
+  private void rejectIfInFuture(StoredJob state, boolean force) {
     Instant now = clock.instant();
-    if (record.isInFuture(now)) {
+    JobRecord record = state.record().orElse(null);
+    if (!force && record != null && record.isInFuture(now)) {
       throw invalid(
-          job,
+          state.name(),
           "has run or reported its ticks until %s, which is %s ahead; correct the clocks and wait, so that no tick repeats. If that is too long, use --force (forceRemove in Java), after which the ticks that ran early run again"
               .formatted(
                   record.settled(),
@@ -306,103 +438,19 @@ public final class Jobs {
     }
   }
 
-  private static CompletionStage<Boolean> yields(boolean result, CompletionStage<Void> stage) {
+  private static CompletionStage<Boolean> yields(boolean result, CompletionStage<?> stage) {
     return stage.thenApply(_ -> result);
   }
 
-  private CompletionStage<Boolean> deleteIfFree(String job) {
+  private CompletionStage<Boolean> deleteIfFree(String lease) {
     return leases
         .inspector()
-        .deleteCheckpoint(job, "an operator removes the job")
+        .deleteCheckpoint(lease, REMOVAL)
         .thenApply(_ -> true)
         .exceptionallyCompose(failure ->
             Futures.unwrap(failure) instanceof LeaseUnavailableException held
                     && !(held instanceof LeaseDeniedException)
                 ? completedStage(false)
                 : CompletableFuture.failedStage(failure));
-  }
-
-  /** A job's record and request, read while this process holds the lease of its requests. */
-  private record State(
-      String job,
-      Optional<SavedCheckpoint> saved,
-      Optional<SavedCheckpoint> request,
-      Checkpoint slot) {
-
-    State {
-      if (saved.isPresent() && !isRecord(saved.get())) {
-        throw invalid(
-            job,
-            "has a checkpoint that is not a job's record; check the name, or delete the checkpoint with LeaseInspector.deleteCheckpoint");
-      }
-    }
-
-    Optional<JobRecord> record() {
-      return saved.flatMap(it -> JobRecord.parse(it.text()));
-    }
-
-    Optional<JobInfo.Request> pending() {
-      return request.flatMap(it -> JobInfo.pending(it, record()));
-    }
-
-    CompletionStage<Void> save(JobRequest next) {
-      if (request.isPresent() && !isRequest(request.get())) {
-        throw invalid(
-            job,
-            "cannot take requests, because other work uses the checkpoint of %s; rename one of them"
-                .formatted(Quoted.text(request.get().name())));
-      }
-      return slot.saveAsync(next.text());
-    }
-  }
-
-  /** Each call has its own owner, so that two calls on one provider exclude each other too. */
-  private <T> CompletionStage<T> exclusively(
-      String job, Function<State, CompletionStage<T>> change) {
-    Arguments.check("job", LeaseLimits.faultInName(job));
-    String name = JobRequest.leaseOf(job);
-    String owner = "operator-" + Long.toHexString(RandomIds.SHARED.nextLong());
-    Lease lease = leases.lease(LeaseSettings.of(name, owner, REQUEST_TTL));
-    return lease
-        .acquire(REQUEST_WAIT)
-        .thenCompose(_ -> {
-          CompletionStage<T> result =
-              completedStage(lease).thenCompose(_ -> read(job, lease)).thenCompose(change);
-          return result
-              .handle((_, _) -> ReleaseAfterWork.start(lease))
-              .thenCompose(ReleaseAfterWork::ended)
-              .thenCompose(_ -> result);
-        });
-  }
-
-  private CompletionStage<State> read(String job, Lease lease) {
-    long token =
-        lease
-            .fencingToken()
-            .orElseThrow(() ->
-                new LeaseUnavailableException(
-                    "lease %s, which guards the job's requests, has another holder; try again, or revoke it"
-                        .formatted(Quoted.text(lease.settings().name()))));
-    Checkpoint slot = lease.checkpoint(token);
-    return slot.readAsync()
-        .thenCombine(
-            leases.inspector().findCheckpoint(job),
-            (request, saved) -> new State(job, saved, request, slot));
-  }
-
-  private static boolean isRecord(SavedCheckpoint saved) {
-    return saved.text().startsWith(JobRecord.TAG);
-  }
-
-  private static boolean isRequest(SavedCheckpoint saved) {
-    return saved.text().startsWith(JobRequest.TAG);
-  }
-
-  private static InvalidLeaseArgumentException noRecord(String job) {
-    return invalid(job, "has no record; list the jobs to check its name, or start it");
-  }
-
-  private static InvalidLeaseArgumentException invalid(String job, String fault) {
-    return new InvalidLeaseArgumentException("job", Quoted.text(job) + " " + fault);
   }
 }

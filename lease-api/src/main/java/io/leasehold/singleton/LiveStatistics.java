@@ -93,6 +93,11 @@ final class LiveStatistics implements SingletonStatistics {
   }
 
   @Override
+  public Optional<Instant> pausedSince() {
+    return status.record().map(JobRecord::pause).map(JobRecord.Pause::since);
+  }
+
+  @Override
   public Optional<Instant> nextTick() {
     return startedJob().flatMap(it -> it.schedule().nextAfter(it.clock().instant()));
   }

@@ -298,9 +298,9 @@ public final class Singleton implements AutoCloseable {
   }
 
   /**
-   * Like {@link #shutdown()}, and then deletes the job's record, for a job that is gone
-   * permanently. A later job of this name starts as a new one. If other nodes run the job too,
-   * retire it on each of them; the last one deletes the record. Does not block. Closing the
+   * Like {@link #shutdown()}, and then deletes the job's record, pause and position, for a job that
+   * is gone permanently. A later job of this name starts as a new one. If other nodes run the job
+   * too, retire it on each of them; the last one deletes the record. Does not block. Closing the
    * provider waits for it.
    *
    * @return completes with true once there is no record, or with false if another node keeps the

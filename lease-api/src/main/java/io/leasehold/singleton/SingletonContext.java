@@ -38,7 +38,11 @@ public interface SingletonContext {
    * Saves succeed while the lease {@linkplain #isHeld() is held}. A read fails with an {@link
    * IllegalStateException} if a job of this name has left its record there.
    *
-   * @throws IllegalStateException if the task is periodic, because a job keeps its record there
+   * <p>A tick gets its job's <em>position</em> instead, which later attempts and ticks read. It is
+   * the checkpoint of {@code NAME/position}, whose lease the attempt holds from its first call
+   * until the task ends. That call can wait up to two TTLs for the lease of a crashed predecessor.
+   * Calls fail once the task has ended.
+   *
    * @throws UnsupportedOperationException if the store has no checkpoints, which is the default
    */
   default Checkpoint checkpoint() {

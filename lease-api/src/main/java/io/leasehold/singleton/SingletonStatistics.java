@@ -26,7 +26,7 @@ public interface SingletonStatistics {
    * After an {@linkplain Singleton.Builder#atLeastOnce abandoned tick} that lasts at least ten
    * minutes. This comes from the job's record, so it survives a move and a restart. A job is also
    * failing while its calendar throws, and while its record is unknown, is in the future, or cannot
-   * be read or saved.
+   * be read or saved. The ticks of a {@linkplain #pausedSince paused} job do not count.
    */
   boolean failing();
 
@@ -71,9 +71,17 @@ public interface SingletonStatistics {
     return 0;
   }
 
-  /** Returns for how long the earliest tick without any attempt has been due. */
+  /** Returns for how long the earliest tick without any attempt has been due; zero if paused. */
   default Duration overdue() {
     return Duration.ZERO;
+  }
+
+  /**
+   * Returns since when the job is {@linkplain Jobs#pause paused}. It is empty if the job is not
+   * paused, or this node does not hold its lease.
+   */
+  default Optional<Instant> pausedSince() {
+    return Optional.empty();
   }
 
   /**

@@ -8,6 +8,7 @@ import io.leasehold.internal.concurrent.FullHeap;
 import io.leasehold.internal.concurrent.JvmExit;
 import io.leasehold.internal.concurrent.RunningTask;
 import io.leasehold.internal.concurrent.ShutdownSafeLogger;
+import io.leasehold.internal.job.JobPosition;
 import io.leasehold.internal.singleton.AbortWatch;
 import io.leasehold.internal.text.DurationText;
 import io.leasehold.time.Timer;
@@ -50,7 +51,7 @@ final class TaskRun implements SingletonContext, RunningTask, Work {
     void stuck();
   }
 
-  record Tick(Instant time, @Nullable Duration timeout) {}
+  record Tick(Instant time, @Nullable Duration timeout, JobPosition position) {}
 
   private final Task task;
   private final Tenure tenure;
@@ -216,8 +217,11 @@ final class TaskRun implements SingletonContext, RunningTask, Work {
     if (loss != null) {
       abort(loss);
     }
+    if (tick != null && !isHeld()) {
+      closePosition(); // A run that hangs must not keep it from the successor.
+    }
     if (ended) {
-      return end();
+      return tick == null || tick.position().finish(observer::wake) ? end() : null;
     }
     if (alarmFired) {
       alarmFired = false;
@@ -289,7 +293,17 @@ final class TaskRun implements SingletonContext, RunningTask, Work {
 
   @Override
   public void close() {
-    enter(Phase.CLOSED);
+    try {
+      closePosition();
+    } finally {
+      enter(Phase.CLOSED);
+    }
+  }
+
+  private void closePosition() {
+    if (tick != null) {
+      tick.position().close();
+    }
   }
 
   private void setAlarm(Duration delay) {
@@ -385,11 +399,9 @@ final class TaskRun implements SingletonContext, RunningTask, Work {
 
   @Override
   public Checkpoint checkpoint() {
-    if (tick != null) {
-      throw new IllegalStateException(
-          "A tick has no checkpoint, because its job keeps its record there; acquire another lease for your position");
-    }
-    return new TaskCheckpoint(tenure.lease.checkpoint(tenure.token));
+    return tick == null
+        ? new TaskCheckpoint(tenure.lease.checkpoint(tenure.token))
+        : tick.position();
   }
 
   @Override

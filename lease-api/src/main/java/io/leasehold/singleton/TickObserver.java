@@ -1,5 +1,6 @@
 package io.leasehold.singleton;
 
+import io.leasehold.internal.job.JobPosition;
 import io.leasehold.internal.job.JobRecord.Outcome;
 import io.leasehold.internal.job.JobStart;
 import io.leasehold.internal.job.TickLog;
@@ -22,9 +23,14 @@ final class TickObserver implements TaskRun.Observer {
   record Result(Outcome outcome, String error) {}
 
   TickObserver(SingletonParts parts, JobStart job, Tenure tenure, Instant tick, Runnable wake) {
+    var position = new JobPosition(job.provider(), job.settings(), tenure.token, tenure::isHeld);
     this.run =
         new TaskRun(
-            parts.task(), tenure, new TaskRun.Tick(tick, job.plan().timeout()), job.timer(), this);
+            parts.task(),
+            tenure,
+            new TaskRun.Tick(tick, job.plan().timeout(), position),
+            job.timer(),
+            this);
     this.parts = parts;
     this.log = job.plan().log();
     this.wake = wake;

@@ -7,6 +7,7 @@ import io.leasehold.internal.job.JobRecord.Attempt;
 import io.leasehold.internal.job.JobRecord.Backoff;
 import io.leasehold.internal.job.JobRecord.Open;
 import io.leasehold.internal.job.JobRecord.Outcome;
+import io.leasehold.internal.job.JobRecord.Pause;
 import io.leasehold.internal.job.JobRecord.Result;
 import io.leasehold.internal.text.DurationText;
 import java.lang.System.Logger.Level;
@@ -46,6 +47,7 @@ final class Attempts {
     Open open = draft.openOf(attempt);
     setOpen(draft, attempt, new Open(open.tick(), increment(open.attempts())));
     draft.running = attempt;
+    draft.setPause(Pause.State.HELD);
   }
 
   static void takeBack(Draft draft) {
@@ -53,6 +55,9 @@ final class Attempts {
     Open open = draft.openOf(attempt);
     setOpen(draft, attempt, new Open(open.tick(), open.attempts() - 1));
     draft.running = null;
+    if (attempt.requested()) {
+      draft.setPause(Pause.State.RUN);
+    }
   }
 
   static void end(Draft draft, Outcome outcome, String error, double jitter) {

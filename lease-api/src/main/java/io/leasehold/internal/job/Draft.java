@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.leasehold.internal.job.JobRecord.Attempt;
 import io.leasehold.internal.job.JobRecord.Backoff;
 import io.leasehold.internal.job.JobRecord.Open;
+import io.leasehold.internal.job.JobRecord.Pause;
 import io.leasehold.internal.job.JobRecord.Result;
 import io.leasehold.internal.job.JobRules.Change;
 import io.leasehold.internal.job.JobRules.Report;
@@ -43,6 +44,10 @@ final class Draft {
   long skipped;
   long abandoned;
   long acknowledged;
+  @Nullable Pause pause;
+
+  /** Whether ticks are missed because of a pause, which is no failure. */
+  boolean dismisses;
 
   private final List<Report> reports = new ArrayList<>();
 
@@ -68,6 +73,7 @@ final class Draft {
     skipped = record.skipped();
     abandoned = record.abandoned();
     acknowledged = record.acknowledged();
+    pause = record.pause();
   }
 
   private Draft(JobRules rules, Instant now, Instant settled, Instant next) {
@@ -124,6 +130,11 @@ final class Draft {
     return one.isAfter(other) ? one : other;
   }
 
+  /** Does nothing unless the job is paused. */
+  void setPause(Pause.State state) {
+    pause = pause == null ? null : pause.in(state);
+  }
+
   void markFailed(Instant tick) {
     if (failedTick == null || tick.isAfter(failedTick)) {
       failedTick = tick;
@@ -158,7 +169,8 @@ final class Draft {
         missed,
         skipped,
         abandoned,
-        acknowledged);
+        acknowledged,
+        pause);
   }
 
   Change toChange() {

@@ -28,15 +28,13 @@ public record JobCleanup(LeaseProvider provider, LeaseSettings job) {
   private static final String OWNER_MARK = "#job";
 
   CompletionStage<Boolean> deleteRequest(Predicate<SavedCheckpoint> used) {
-    return holding(
-        JobRequest.leaseOf(job.name()),
-        checkpoint -> deleteIf(checkpoint, used).thenApply(_ -> true));
+    return delete(JobRequest.leaseOf(job.name()), used);
   }
 
   /**
-   * Keeps a record that changes meanwhile: another instance then runs the job, and has released its
-   * lease only after a failure. A request that stays is harmless, because a new record acknowledges
-   * it.
+   * Deletes the position, the pause, the record and the request. Keeps them if the record changes
+   * meanwhile: another instance then runs the job, and has released its lease only after a failure.
+   * A request that stays is harmless, because a new record acknowledges it.
    */
   public CompletionStage<Boolean> deleteRecordAndRequest() {
     return CompletableFuture.completedFuture(job.name())
@@ -52,9 +50,37 @@ public record JobCleanup(LeaseProvider provider, LeaseSettings job) {
         .thenCompose(saved ->
             saved.isPresent() && !saved.equals(before)
                 ? CompletableFuture.completedStage(false)
-                : deleteIf(checkpoint, it -> it.text().startsWith(JobRecord.TAG))
+                : deleteAll(checkpoint));
+  }
+
+  /** The record goes after the position and the pause, so that no new job inherits them. */
+  private CompletionStage<Boolean> deleteAll(Checkpoint record) {
+    return deleteOther(JobPosition.leaseOf(job.name()), it -> !it.text().startsWith(JobRecord.TAG))
+        .thenCombine(
+            deleteOther(
+                PauseSwitch.leaseOf(job.name()), it -> it.text().startsWith(JobRequest.TAG)),
+            Boolean::logicalAnd)
+        .thenCompose(deleted ->
+            deleted
+                ? deleteIf(record, it -> it.text().startsWith(JobRecord.TAG))
                     .thenCompose(_ -> deleteAnyRequest())
-                    .thenApply(_ -> true));
+                    .thenApply(_ -> true)
+                : CompletableFuture.completedStage(false));
+  }
+
+  /** Most jobs have no such checkpoint, which then costs no log entry. */
+  private CompletionStage<Boolean> deleteOther(String name, Predicate<SavedCheckpoint> isOwn) {
+    return lease(name)
+        .checkpoint(0)
+        .readAsync()
+        .thenCompose(saved ->
+            saved.filter(isOwn).isPresent()
+                ? delete(name, isOwn)
+                : CompletableFuture.completedStage(true));
+  }
+
+  private CompletionStage<Boolean> delete(String name, Predicate<SavedCheckpoint> condition) {
+    return holding(name, checkpoint -> deleteIf(checkpoint, condition).thenApply(_ -> true));
   }
 
   static LeaseSettings ownSettings(LeaseSettings job, String name) {
@@ -90,24 +116,6 @@ public record JobCleanup(LeaseProvider provider, LeaseSettings job) {
       String name, Function<Checkpoint, CompletionStage<Boolean>> action) {
     return CompletableFuture.completedFuture(name)
         .thenApply(this::lease)
-        .thenCompose(lease ->
-            lease
-                .acquire(WAIT)
-                .thenCompose(granted ->
-                    granted
-                        ? applyAndRelease(lease, action)
-                        : CompletableFuture.completedStage(false)));
-  }
-
-  private static CompletionStage<Boolean> applyAndRelease(
-      Lease lease, Function<Checkpoint, CompletionStage<Boolean>> action) {
-    CompletableFuture<Boolean> applied =
-        CompletableFuture.completedFuture(lease)
-            .thenCompose(it -> action.apply(it.checkpoint(it.fencingToken().orElse(0))));
-    return applied
-        .handle((_, _) -> lease)
-        .thenCompose(Lease::release)
-        .exceptionally(_ -> null)
-        .thenCompose(_ -> applied);
+        .thenCompose(lease -> BriefHold.of(lease, WAIT, action));
   }
 }

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param skipped the number of skipped ticks, without those that an operator skipped
  * @param abandoned the number of abandoned ticks
  * @param acknowledged the token of the latest {@link JobRequest} that was acted on, or 0
+ * @param pause the confirmed pause
  */
 public record JobRecord(
     Instant settled,
@@ -43,7 +44,8 @@ public record JobRecord(
     long missed,
     long skipped,
     long abandoned,
-    long acknowledged) {
+    long acknowledged,
+    @Nullable Pause pause) {
 
   /** Begins the text of a record in every version. */
   public static final String TAG = "leasehold-job ";
@@ -93,6 +95,29 @@ public record JobRecord(
     }
   }
 
+  /**
+   * A confirmed pause.
+   *
+   * @param token that of the {@link PauseSwitch} which it confirms
+   * @param since on the operator's clock
+   */
+  public record Pause(long token, Instant since, State state) {
+
+    /** The names are part of the stored format. */
+    public enum State {
+      /** No attempt starts. */
+      HELD,
+      /** The rerun was requested during the pause, and may start one attempt. */
+      RUN,
+      /** Like {@link #HELD}. Replaces the store's mark of a restore, which a save has cleared. */
+      RESTORED
+    }
+
+    Pause in(State next) {
+      return new Pause(token, since, next);
+    }
+  }
+
   /** The names are part of the stored format. */
   public enum Outcome {
     SUCCEEDED,
@@ -106,7 +131,7 @@ public record JobRecord(
     SKIPPED,
     /** A job with {@code atLeastOnce()} gave up the tick. */
     ABANDONED,
-    /** An operator skipped the tick. */
+    /** An operator skipped the tick, or it fell into a pause. */
     DISMISSED
   }
 
@@ -118,6 +143,38 @@ public record JobRecord(
   /** Returns the text, which always fits a checkpoint. */
   public String text() {
     return RecordText.format(this);
+  }
+
+  JobRecord withPause(@Nullable Pause changed) {
+    return new JobRecord(
+        settled,
+        next,
+        latest,
+        open,
+        rerun,
+        running,
+        backoff,
+        last,
+        lastSuccess,
+        failedTick,
+        abandonedAt,
+        refused,
+        missed,
+        skipped,
+        abandoned,
+        acknowledged,
+        changed);
+  }
+
+  boolean isPausedIn(Pause.State state) {
+    return pause != null && pause.state() == state;
+  }
+
+  /** Returns the tick of a requested run that waits for the end of the pause. */
+  public Optional<Instant> heldRun() {
+    return Optional.ofNullable(rerun)
+        .filter(_ -> isPausedIn(Pause.State.HELD) && (running == null || !running.requested()))
+        .map(Open::tick);
   }
 
   /** Returns the tick of the {@link #running} attempt. */
@@ -144,10 +201,10 @@ public record JobRecord(
         .orElse(Duration.ZERO);
   }
 
-  /** Returns for how long the earliest tick without any attempt has been due. */
+  /** Returns for how long the earliest tick without any attempt has been due; zero if paused. */
   public Duration overdue(Instant now) {
     Instant tick = open != null && open.attempts() == 0 ? open.tick() : next;
-    return now.isAfter(tick) ? Duration.between(tick, now) : Duration.ZERO;
+    return pause == null && now.isAfter(tick) ? Duration.between(tick, now) : Duration.ZERO;
   }
 
   /**
@@ -181,8 +238,9 @@ public record JobRecord(
     return settled.isAfter(now.plus(CLOCK_ALLOWANCE));
   }
 
+  /** A paused job has an alert of its own instead. */
   public boolean isFailing(Instant now) {
-    return failedTick != null || hasAbandonedRecently(now) || isInFuture(now);
+    return pause == null && (failedTick != null || hasAbandonedRecently(now) || isInFuture(now));
   }
 
   /** An abandonment in the future does not count, or a wrong clock could prolong the alert. */

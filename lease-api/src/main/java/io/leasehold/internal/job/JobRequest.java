@@ -60,8 +60,21 @@ public sealed interface JobRequest {
    * Replaces the record, even an unknown one, with that of a new job.
    *
    * @param force whether the job resumes now although its record is in the future
+   * @param paused whether the text is one that release 16 ignores, because it would otherwise
+   *     replace a paused job's record, and run the job
    */
-  record Remove(boolean force) implements JobRequest {}
+  record Remove(boolean force, boolean paused) implements JobRequest {
+    public Remove(boolean force) {
+      this(force, false);
+    }
+  }
+
+  /**
+   * Returns whether a save is an operator's change of a job, which needs a right and is audited.
+   */
+  static boolean isChange(String name, String text) {
+    return text.startsWith(TAG) && (name.endsWith(SUFFIX) || name.endsWith(PauseSwitch.SUFFIX));
+  }
 
   private static Instant checked(Instant tick) {
     if (Math.abs(tick.getEpochSecond()) >= Timetable.END.getEpochSecond()) {
@@ -80,7 +93,8 @@ public sealed interface JobRequest {
         + switch (this) {
           case Run(Instant tick, Condition condition) -> "1 run " + tick + condition.suffix;
           case Skip(Instant tick) -> "1 skip " + tick;
-          case Remove(boolean force) -> force ? "1 remove force" : "1 remove";
+          case Remove(boolean force, boolean paused) ->
+              (paused ? "2 remove" : "1 remove") + (force ? " force" : "");
         };
   }
 
@@ -90,7 +104,8 @@ public sealed interface JobRequest {
     try {
       Stream<JobRequest> candidates;
       if (words.length < 4 || words[2].equals("remove")) {
-        candidates = Stream.of(new Remove(false), new Remove(true));
+        boolean force = words.length > 3;
+        candidates = Stream.of(new Remove(force, false), new Remove(force, true));
       } else {
         Instant tick = Instant.parse(words[3]);
         candidates =

@@ -2,6 +2,7 @@ package io.leasehold.internal.job;
 
 import io.leasehold.LeaseDeniedException;
 import io.leasehold.LeaseEvent;
+import io.leasehold.LeaseProvider;
 import io.leasehold.SavedCheckpoint;
 import io.leasehold.Subscription;
 import io.leasehold.internal.concurrent.Futures;
@@ -14,9 +15,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the operator's {@link JobRequest} under one grant. A request can change only while its
- * lease is held, so a watch of that lease says when to read it again, and nothing polls. Confined
- * to the job's loop.
+ * Follows the operator's {@link JobRequest} and {@link PauseSwitch} under one grant. Both change
+ * only while the request's lease is held, so a watch of that lease says when to read them again,
+ * and nothing polls. Confined to the job's loop.
  */
 public final class JobRequests {
 
@@ -26,7 +27,10 @@ public final class JobRequests {
   private final JobStart job;
   private final Runnable wake;
 
-  private @Nullable StoreCall<Optional<SavedCheckpoint>> reading;
+  private record Read(Optional<SavedCheckpoint> request, Optional<SavedCheckpoint> pause) {}
+
+  private @Nullable StoreCall<Read> reading;
+  private @Nullable PauseSwitch pause;
   private @Nullable Subscription watch;
   private @Nullable SavedCheckpoint stored;
   private volatile boolean stale = true;
@@ -45,9 +49,10 @@ public final class JobRequests {
     if (reading == null && stale) {
       reading = new StoreCall<>(job, "read an operator's request", this::read, wake);
     }
-    Optional<SavedCheckpoint> result = reading == null ? null : reading.poll();
+    Read result = reading == null ? null : reading.poll();
     if (result != null) {
-      stored = result.filter(it -> JobRequest.parse(it.text()).isPresent()).orElse(null);
+      stored = result.request().filter(it -> JobRequest.parse(it.text()).isPresent()).orElse(null);
+      pause = result.pause().flatMap(PauseSwitch::parse).orElse(null);
       known = true;
       if (watch == null && !unavailable) {
         watch = job.provider().inspector().watch(leaseName(), this::changed);
@@ -63,17 +68,22 @@ public final class JobRequests {
     return JobRequest.leaseOf(job.settings().name());
   }
 
-  private CompletionStage<Optional<SavedCheckpoint>> read() {
+  private CompletionStage<Read> read() {
     stale = false;
     return CompletableFuture.completedFuture(job.provider())
-        .thenCompose(it -> it.inspector().findCheckpoint(leaseName()))
+        .thenApply(LeaseProvider::inspector)
+        .thenCompose(store ->
+            store
+                .findCheckpoint(leaseName())
+                .thenCombine(
+                    store.findCheckpoint(PauseSwitch.leaseOf(job.settings().name())), Read::new))
         .exceptionally(failure -> {
           Throwable cause = Futures.unwrap(failure);
           if (cause instanceof LeaseDeniedException
               || cause instanceof UnsupportedOperationException) {
             unavailable = true;
             job.plan().log().requestsUnavailable(cause);
-            return Optional.empty();
+            return new Read(Optional.empty(), Optional.empty());
           }
           throw new CompletionException(cause);
         });
@@ -84,6 +94,11 @@ public final class JobRequests {
       stale = true;
       wake.run();
     }
+  }
+
+  /** Without a switch, a record keeps its pause. */
+  public Optional<PauseSwitch> pause() {
+    return Optional.ofNullable(pause);
   }
 
   /** Returns the token of the stored request, or 0. */

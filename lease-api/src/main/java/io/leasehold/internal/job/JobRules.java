@@ -5,8 +5,10 @@ import static io.leasehold.internal.job.Draft.min;
 
 import io.leasehold.internal.job.JobRecord.Backoff;
 import io.leasehold.internal.job.JobRecord.Outcome;
+import io.leasehold.internal.job.JobRecord.Pause;
 import io.leasehold.internal.job.JobRecord.Result;
 import io.leasehold.internal.job.JobRequest.Condition;
+import io.leasehold.internal.text.Quoted;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,11 +28,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Only the lease's current grant can save the record. Its holder follows this protocol:
  *
  * <ol>
- *   <li>It reads the record and the request. Without a record, it {@linkplain #create creates} one
- *       that acknowledges any request, which was meant for an earlier job. If it has the unsaved
- *       {@link #end} of the record's attempt, from an earlier grant, it applies that. It then saves
- *       the result of {@link #adopt}, if that differs or the record is marked as restored.
- *   <li>It passes a pending request to {@link #obey}, also during an attempt.
+ *   <li>It reads the record, the request and the pause switch. Without a record, it {@linkplain
+ *       #create creates} one that acknowledges any request, which was meant for an earlier job. If
+ *       it has the unsaved {@link #end} of the record's attempt, from an earlier grant, it applies
+ *       that. It then saves the result of {@link #adopt}, if that differs or the record is marked
+ *       as restored.
+ *   <li>It passes the switch to {@link #follow}, and then a pending request to {@link #obey}, also
+ *       during an attempt.
  *   <li>It calls {@link #review}, and saves any change. If {@link #dueTick} then has a tick, it
  *       passes the result of {@link #start} to {@link #obey}, if a request is still pending, and
  *       saves it. It runs the task only once that save is confirmed. Otherwise it waits until
@@ -42,8 +46,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A holder logs a change's reports once it has saved the change. So a tick is reported as missed
  * only if the store agrees, and by one holder.
  *
- * <p>{@link Attempts}, {@link MissedTicks}, {@link ScheduleChanges} and {@link OperatorRequests}
- * have the rules of each step.
+ * <p>{@link Attempts}, {@link MissedTicks}, {@link ScheduleChanges}, {@link OperatorRequests} and
+ * {@link PauseSwitch} have the rules of each step.
  *
  * @param maxLateness no attempt of a scheduled tick starts later than this; null for no limit
  * @param owner the holder, for the record
@@ -88,7 +92,8 @@ public record JobRules(
     if (draft.running != null) {
       Attempts.endUnknown(draft, draft.running, jitter);
     }
-    if (restored) {
+    if (restored || record.isPausedIn(Pause.State.RESTORED)) {
+      draft.setPause(Pause.State.HELD);
       if (draft.rerun != null) {
         draft.report(
             Level.WARNING,
@@ -104,6 +109,39 @@ public record JobRules(
     return draft.toChange();
   }
 
+  /** Acts on a switch that the record does not confirm yet. A pause calls no calendar. */
+  public Change follow(JobRecord record, PauseSwitch wanted, Instant now) {
+    Draft draft = new Draft(this, wanted.applyTo(record, false), now);
+    if (wanted.paused()) {
+      draft.report(Level.INFO, "is paused by " + Quoted.text(wanted.by()));
+    } else {
+      draft.report(Level.INFO, "is resumed");
+      dismissMissed(draft);
+    }
+    return draft.toChange();
+  }
+
+  /**
+   * Dismisses the ticks of a pause that an operator has ended in the record itself, without a
+   * schedule. Ticks after the resume are left to {@link #review}. Idempotent.
+   */
+  public Change afterResume(JobRecord record, PauseSwitch wanted, Instant now) {
+    Draft draft = new Draft(this, record, min(now, wanted.at()));
+    if (!wanted.paused()
+        && record.pause() == null
+        && record.owedTick().filter(draft::isDue).isPresent()) {
+      dismissMissed(draft);
+    }
+    return draft.toChange();
+  }
+
+  private void dismissMissed(Draft draft) {
+    if (!atLeastOnce) {
+      draft.dismisses = true;
+      MissedTicks.shed(draft);
+    }
+  }
+
   /**
    * Acts on a pending request and acknowledges it, or leaves the record unchanged while the request
    * must wait.
@@ -115,13 +153,16 @@ public record JobRules(
     Draft draft = new Draft(this, record, now);
     draft.refused = null;
     switch (request) {
-      case JobRequest.Remove(boolean force) -> {
+      case JobRequest.Remove(boolean force, _) -> {
         // A clock that is behind must not repeat a tick.
-        return remove(token, force && record.isInFuture(now) ? now : max(now, record.settled()));
+        Change removed =
+            remove(token, force && record.isInFuture(now) ? now : max(now, record.settled()));
+        draft.setPause(Pause.State.HELD);
+        return new Change(removed.record().withPause(draft.pause), removed.reports());
       }
       case JobRequest.Skip(Instant tick) -> OperatorRequests.dismiss(draft, tick);
       case JobRequest.Run(Instant tick, Condition condition) ->
-          OperatorRequests.runIf(draft, tick, condition);
+          OperatorRequests.runIf(draft, tick, condition, token);
     }
     draft.acknowledged = token;
     return draft.toChange();
@@ -137,7 +178,8 @@ public record JobRules(
       return record.running() != null;
     }
     if (record.rerun() != null) {
-      return !record.rerun().equals(new JobRecord.Open(tick, 0));
+      return !record.rerun().equals(new JobRecord.Open(tick, 0))
+          && record.heldRun().filter(tick::equals).isEmpty();
     }
     // The request for a tick that is still owed only hurries a scheduled attempt.
     boolean isOwed = condition == Condition.UNLESS_SUCCEEDED || tick.isAfter(record.settled());
@@ -157,6 +199,9 @@ public record JobRules(
 
   /** Follows a changed schedule, and gives up the ticks that may no longer start. */
   public Change review(JobRecord record, Instant now) {
+    if (record.pause() != null) {
+      return new Change(record, List.of());
+    }
     Draft draft = new Draft(this, record, now);
     if (draft.backoff instanceof Backoff(var failures, var crashes, var since, var delay)
         && since.isAfter(draft.now)) {
@@ -211,7 +256,9 @@ public record JobRules(
 
   /** Returns the tick to start now, if any, for a record that was just reviewed. */
   public @Nullable Instant dueTick(JobRecord record, Instant now) {
-    if (record.running() != null) {
+    if (record.running() != null
+        || (record.pause() != null
+            && (record.rerun() == null || !record.isPausedIn(Pause.State.RUN)))) {
       return null;
     }
     if (record.rerun() != null) {
@@ -240,6 +287,9 @@ public record JobRules(
 
   /** Returns when to review a record that has no {@link #dueTick}, or {@link Timetable#NEVER}. */
   public Instant nextReview(JobRecord record, Instant now) {
+    if (record.pause() != null) {
+      return Timetable.NEVER;
+    }
     boolean ahead = record.next().isAfter(now) && !record.next().equals(Timetable.UNKNOWN);
     Instant tick = ahead ? record.next() : timetable.after(now);
     Instant review = max(tick, quietUntil(record, now));

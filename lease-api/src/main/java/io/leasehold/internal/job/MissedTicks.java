@@ -119,6 +119,11 @@ final class MissedTicks {
       Draft draft, boolean abandons, Instant first, Instant last, String cause) {
     long count = draft.countOf(first, last);
     String ticks = Draft.ticksText(count, first, last);
+    if (draft.dismisses) {
+      draft.last = new Result(last, Outcome.DISMISSED, draft.now, draft.rules.owner(), "");
+      draft.report(Level.INFO, "dismissed %s, because it was paused".formatted(ticks));
+      return;
+    }
     Outcome outcome = abandons ? Outcome.ABANDONED : Outcome.SKIPPED;
     draft.last = new Result(last, outcome, draft.now, draft.rules.owner(), cause);
     draft.markFailed(last);

@@ -14,9 +14,9 @@ final class OperatorRequests {
 
   private OperatorRequests() {}
 
-  /** An earlier requested run must be of the same tick, and must not have started. */
-  static void runIf(Draft draft, Instant tick, Condition condition) {
-    if (draft.rerun != null) {
+  /** An earlier requested run must be of the same tick, and must not be running. */
+  static void runIf(Draft draft, Instant tick, Condition condition, long token) {
+    if (draft.rerun != null && draft.pause == null) {
       draft.report(
           Level.INFO,
           "ignores a second request to run the tick of " + tick + ", whose run has yet to start");
@@ -29,9 +29,23 @@ final class OperatorRequests {
     } else if (condition == Condition.UNLESS_SUCCEEDED && hasSucceeded(draft, tick)) {
       draft.report(
           Level.INFO, "ignores a request to retry the tick of " + tick + ", which has succeeded");
+    } else if (draft.pause != null) {
+      runPaused(draft, tick, token > draft.pause.token());
     } else {
       runAgain(draft, tick);
     }
+  }
+
+  /** Only a request that is younger than the pause may start an attempt during it. */
+  private static void runPaused(Draft draft, Instant tick, boolean younger) {
+    draft.rerun = new Open(tick, 0);
+    if (younger) {
+      draft.setPause(JobRecord.Pause.State.RUN);
+    }
+    draft.report(
+        Level.INFO,
+        "runs the tick of %s at an operator's request%s"
+            .formatted(tick, younger ? "" : ", once it is resumed"));
   }
 
   /**

@@ -4,6 +4,7 @@ import io.leasehold.internal.job.JobRecord.Attempt;
 import io.leasehold.internal.job.JobRecord.Backoff;
 import io.leasehold.internal.job.JobRecord.Open;
 import io.leasehold.internal.job.JobRecord.Outcome;
+import io.leasehold.internal.job.JobRecord.Pause;
 import io.leasehold.internal.job.JobRecord.Result;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -18,22 +19,24 @@ import org.jspecify.annotations.Nullable;
  * The text of a {@link JobRecord}, which is a format that releases share. After the tag and the
  * version, each line has a key and its values. Times are milliseconds since 1970, and free text is
  * last in its line. A text is known only if formatting its record gives the same text.
+ *
+ * <p>Only a paused job has version 2. So release 16 runs every other job, and no paused one.
  */
 final class RecordText {
 
   static final int OWNER_BYTES_MAX = 128;
   static final int ERROR_BYTES_MAX = 256;
 
-  private static final String HEADER = JobRecord.TAG + 1;
   private static final String NEVER = "never";
   private static final String UNKNOWN = "unknown";
 
-  private final StringBuilder text = new StringBuilder(256).append(HEADER);
+  private final StringBuilder text = new StringBuilder(256).append(JobRecord.TAG);
 
   private RecordText() {}
 
   static String format(JobRecord record) {
     RecordText out = new RecordText();
+    out.text.append(record.pause() == null ? 1 : 2);
     out.line("settled", record.settled());
     out.line("next", record.next());
     out.line("latest", record.latest());
@@ -59,6 +62,9 @@ final class RecordText {
     out.line("refused", record.refused());
     out.line(
         "counts", record.missed(), record.skipped(), record.abandoned(), record.acknowledged());
+    if (record.pause() instanceof Pause(var token, var since, var state)) {
+      out.line("paused", token, since, state);
+    }
     return out.text.toString();
   }
 
@@ -126,7 +132,10 @@ final class RecordText {
         Long.parseLong(counts[0]),
         Long.parseLong(counts[1]),
         Long.parseLong(counts[2]),
-        Long.parseLong(counts[3]));
+        Long.parseLong(counts[3]),
+        optional(
+            lines.get("paused"),
+            it -> new Pause(Long.parseLong(it[0]), time(it[1]), Pause.State.valueOf(it[2]))));
   }
 
   private static <T> @Nullable T optional(@Nullable String line, Function<String[], T> reader) {

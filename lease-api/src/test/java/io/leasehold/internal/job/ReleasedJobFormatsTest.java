@@ -58,7 +58,8 @@ final class ReleasedJobFormatsTest {
             17,
             18,
             19,
-            20);
+            20,
+            null);
     assertThat(record.text()).isEqualTo(RECORD);
     assertThat(JobRecord.parse(RECORD)).hasValue(record);
     assertThat(Outcome.values())
@@ -104,7 +105,7 @@ final class ReleasedJobFormatsTest {
             RECORD.replace("job 1", "job 2"),
             RECORD + "\nmore 1",
             RECORD.replace("open 3 4\n", ""),
-            "leasehold-job-request 2 remove",
+            "leasehold-job-request 3 remove",
             "leasehold-job-request 1 run x")) {
       assertThat(JobRecord.parse(text)).isEmpty();
       assertThat(JobRequest.parse(text)).isEmpty();
@@ -134,7 +135,8 @@ final class ReleasedJobFormatsTest {
             many,
             many,
             many,
-            many);
+            many,
+            new JobRecord.Pause(many, far, JobRecord.Pause.State.RESTORED));
     assertThat(LeaseLimits.faultInCheckpoint(record.text())).isEmpty();
     assertThat(JobRecord.parse(record.text())).hasValue(record);
   }
