@@ -113,7 +113,7 @@ public final class AuditLog {
           Optional.of(
               "the deletion of the checkpoint of lease '%s', reason: '%s'"
                   .formatted(Quoted.line(discard.name()), Quoted.line(discard.reason())));
-      case Command.SaveCheckpoint save when save.text().startsWith(JobRequest.TAG) ->
+      case Command.SaveCheckpoint save when JobRequest.isChange(save.name(), save.text()) ->
           Optional.of(
               "a change of a job through lease '%s': '%s'"
                   .formatted(Quoted.line(save.name()), Quoted.line(save.text())));

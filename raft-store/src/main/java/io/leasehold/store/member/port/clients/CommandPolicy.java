@@ -141,7 +141,7 @@ record CommandPolicy(SessionRange sessions, Rights rights, String name, int leas
     boolean isOperators =
         CommandKind.of(command).sender() == CommandKind.Sender.REVOKER
             || (command instanceof Command.SaveCheckpoint save
-                && save.text().startsWith(JobRequest.TAG));
+                && JobRequest.isChange(save.name(), save.text()));
     if (isOperators && !rights.mayRevoke()) {
       return Optional.of(
           Placeholders.denial(

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.SavedCheckpoint;
 import io.leasehold.internal.job.JobRecord;
 import io.leasehold.internal.job.JobRequest;
+import io.leasehold.internal.job.PauseSwitch;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Reply;
@@ -13,10 +14,12 @@ import io.leasehold.store.core.StoreMemory;
 import io.leasehold.store.core.StoreState;
 import io.leasehold.store.member.port.admission.Accounts;
 import io.leasehold.store.member.port.admission.Rights;
+import io.leasehold.store.protocol.AuditLog;
 import io.leasehold.store.protocol.codec.ClientCodec;
 import io.leasehold.store.protocol.proto.ClientProtos.Failure;
 import io.leasehold.store.protocol.proto.ClientProtos.Read;
 import io.leasehold.store.protocol.proto.ClientProtos.Response;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -94,6 +97,26 @@ final class ClientCheckpointsTest {
       assertThat(save(ops, "shop/a/request", request)).isEqualTo(CHANGED);
     }
     assertThat(save(shop, "shop/a", JobRecord.TAG + "1")).isEqualTo(CHANGED);
+  }
+
+  @Test
+  void pauseAndResumeNeedTheRightToRevoke() {
+    for (boolean paused : List.of(true, false)) {
+      String text = new PauseSwitch(paused, Instant.EPOCH, "ann", 0).text();
+      assertThat(save(shop, "shop/a/pause", text).toString()).contains("no right to change a job");
+      assertThat(save(ops, "shop/a/pause", text)).isEqualTo(CHANGED);
+    }
+  }
+
+  @Test
+  void onlyTheNameAndTheTagTogetherMakeASaveAChangeOfAJob() {
+    String request = new JobRequest.Remove(false).text();
+    for (String name : List.of("shop/a", "shop/a/position", "shop/request/a", "shop/arequest")) {
+      assertThat(save(shop, name, request)).as(name).isEqualTo(CHANGED);
+      assertThat(AuditLog.isAudited(new Command.SaveCheckpoint(name, 1, request, false))).isFalse();
+    }
+    assertThat(save(shop, "shop/a/request", "17")).isEqualTo(CHANGED);
+    assertThat(save(shop, "shop/a/pause", "17")).isEqualTo(CHANGED);
   }
 
   @Test
