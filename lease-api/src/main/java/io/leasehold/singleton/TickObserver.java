@@ -1,5 +1,6 @@
 package io.leasehold.singleton;
 
+import io.leasehold.internal.job.JobPosition;
 import io.leasehold.internal.job.JobRecord.Outcome;
 import io.leasehold.internal.job.JobStart;
 import io.leasehold.internal.job.TickLog;
@@ -26,9 +27,14 @@ final class TickObserver implements TaskRun.Observer {
     JobStart job = owner.start;
     this.parts = owner.parts;
     this.attempt = new AttemptLog(owner, tick);
+    var position = new JobPosition(job.provider(), job.settings(), tenure.token, tenure::isHeld);
     this.run =
         new TaskRun(
-            parts.task(), tenure, new TaskRun.Tick(tick, job.plan().timeout()), job.timer(), this);
+            parts.task(),
+            tenure,
+            new TaskRun.Tick(tick, job.plan().timeout(), position),
+            job.timer(),
+            this);
     this.log = job.plan().log();
     this.wake = wake;
     this.ticker = job.timer() instanceof Ticker virtual ? virtual : System::nanoTime;
