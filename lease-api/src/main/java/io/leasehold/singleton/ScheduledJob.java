@@ -2,6 +2,8 @@ package io.leasehold.singleton;
 
 import io.leasehold.Lease;
 import io.leasehold.SavedCheckpoint;
+import io.leasehold.UpgradePendingException;
+import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.internal.job.Alarm;
 import io.leasehold.internal.job.GroupKey;
 import io.leasehold.internal.job.JobHost;
@@ -89,6 +91,14 @@ final class ScheduledJob {
     recordSeen = true;
   }
 
+  /** A holder of release 16 may be running the ticks without a record, so they must not be owed. */
+  void sawNoCheckpoints() {
+    if (!recordSeen) {
+      recordSeen = true;
+      start.plan().log().noCheckpoints();
+    }
+  }
+
   /** Lets an instance that waits for the lease learn of the record too. */
   private void lookForRecord() {
     if (!recordSeen && !lookupPending) {
@@ -97,7 +107,12 @@ final class ScheduledJob {
           CompletableFuture.completedFuture(lease)
               .thenCompose(it -> it.checkpoint(0).readAsync())
               .thenAccept(saved -> found(saved.map(SavedCheckpoint::text)))
-              .whenComplete((_, _) -> lookupPending = false);
+              .whenComplete((_, failure) -> {
+                lookupPending = false;
+                if (failure != null && Futures.unwrap(failure) instanceof UpgradePendingException) {
+                  sawNoCheckpoints();
+                }
+              });
     }
   }
 
