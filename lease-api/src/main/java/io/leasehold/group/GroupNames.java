@@ -3,7 +3,9 @@ package io.leasehold.group;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.leasehold.LeaseLimits;
+import io.leasehold.internal.job.JobPosition;
 import io.leasehold.internal.job.JobRequest;
+import io.leasehold.internal.job.PauseSwitch;
 import io.leasehold.internal.time.Ticks;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 record GroupNames(String group) {
 
   /** A job's other leases. */
-  private static final List<String> RESERVED = List.of(JobRequest.SUFFIX, "/pause", "/position");
+  private static final List<String> RESERVED =
+      List.of(JobRequest.leaseOf(""), PauseSwitch.leaseOf(""), JobPosition.leaseOf(""));
 
   /** Outside the jobs' prefix, because every worker watches all names below this one. */
   String partitions() {

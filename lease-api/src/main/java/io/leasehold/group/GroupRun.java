@@ -56,8 +56,8 @@ final class GroupRun<T> implements RunningRecipe {
   private static final class AllKeysFailException extends Exception {
     private static final long serialVersionUID = 1;
 
-    AllKeysFailException(int keys) {
-      super("All " + keys + " keys of the partition fail on this instance", null, false, false);
+    AllKeysFailException() {
+      super("All keys of the partition fail on this instance", null, false, false);
     }
   }
 
@@ -160,10 +160,11 @@ final class GroupRun<T> implements RunningRecipe {
       }
     }
 
-    /** One failing key says nothing about this instance. */
+    /** Neither one failing key nor a paused one says anything about this instance. */
     void check() {
-      if (jobs.size() > 1 && jobs.values().stream().allMatch(KeyJob::failsHere)) {
-        Exception failure = new AllKeysFailException(jobs.size());
+      if (jobs.values().stream().allMatch(it -> it.failsHere() || it.isPaused())
+          && jobs.values().stream().filter(KeyJob::failsHere).count() > 1) {
+        Exception failure = new AllKeysFailException();
         leave();
         events.defer(() -> ended.completeExceptionally(failure));
       }

@@ -7,7 +7,10 @@ import java.util.Map;
 /** The live counters and problems of a {@link JobGroup} on this instance. Thread-safe. */
 public interface JobGroupStatistics {
 
-  /** Returns the number of keys in the latest successful read, or 0 unless the group is started. */
+  /**
+   * Returns the number of valid keys in the latest successful read, or 0 unless the group is
+   * started.
+   */
   int keys();
 
   /**

@@ -44,6 +44,10 @@ final class KeyJob<T> implements GroupKey {
     return job.statistics().failing() && job.statistics().taskFailures() > 0;
   }
 
+  boolean isPaused() {
+    return job.statistics().pausedSince().isPresent();
+  }
+
   @Override
   public String group() {
     return group;

@@ -102,6 +102,10 @@ final class Listing<T> {
   }
 
   int size() {
-    return faults.size() + partitions.values().stream().mapToInt(Map::size).sum();
+    return faults.size() + valid();
+  }
+
+  int valid() {
+    return partitions.values().stream().mapToInt(Map::size).sum();
   }
 }

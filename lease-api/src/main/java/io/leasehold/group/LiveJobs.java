@@ -47,7 +47,7 @@ final class LiveJobs implements JobGroupStatistics {
   @Override
   public int keys() {
     SourceReader<?> current = reader;
-    return current == null ? 0 : current.listing.size();
+    return current == null ? 0 : current.listing.valid();
   }
 
   @Override

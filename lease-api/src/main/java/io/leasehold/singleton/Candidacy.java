@@ -590,7 +590,7 @@ final class Candidacy implements RunningRecipe {
       rest = parts.retryDelay().next();
     }
     try {
-      if (!end.moves()) { // A job has logged why it moves.
+      if (!end.moves() || end.failure() != null) { // A job has logged why it moves.
         listener.ended(cancelled, end.failure());
       }
       if (!cancelled) {

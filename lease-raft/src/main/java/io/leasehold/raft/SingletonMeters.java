@@ -18,7 +18,7 @@ import io.micrometer.core.instrument.Tags;
  * is closed, but not a {@code stepDown} cooldown or the retry interval after a task.
  *
  * <p>In Spring, the shared series {@code (others)} has the sum of its recipes' counts and flags,
- * and the maximum of their times and missed ticks.
+ * the oldest of their pauses, and the maximum of their other times and missed ticks.
  */
 public final class SingletonMeters implements AutoCloseable {
 

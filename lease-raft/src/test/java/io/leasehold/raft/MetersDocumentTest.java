@@ -4,6 +4,8 @@ import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseSettings;
+import io.leasehold.group.JobGroup;
+import io.leasehold.group.Schedule;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.partition.Partitions;
 import io.leasehold.raft.internal.meters.IdentityMeters;
@@ -41,6 +43,7 @@ final class MetersDocumentTest {
 
   private static final String PARTITIONS = "leasehold.partitions.";
   private static final String SINGLETON = "leasehold.singleton.";
+  private static final String GROUP = "leasehold.group.";
 
   private final MeterRegistry registry = new SimpleMeterRegistry();
 
@@ -90,7 +93,7 @@ final class MetersDocumentTest {
 
   private static List<Row> documented() throws IOException {
     return rows().stream()
-        .filter(row -> !row.name().startsWith(PARTITIONS) && !row.name().startsWith(SINGLETON))
+        .filter(row -> Stream.of(PARTITIONS, SINGLETON, GROUP).noneMatch(row.name()::startsWith))
         .toList();
   }
 
@@ -156,6 +159,26 @@ final class MetersDocumentTest {
           .isNotEmpty()
           .containsExactlyInAnyOrderElementsOf(
               rows().stream().filter(row -> row.name().startsWith(SINGLETON)).toList());
+      meters.close();
+      assertThat(registry.getMeters()).isEmpty();
+    }
+  }
+
+  @Test
+  void jobGroupExportsTheDocumentedMetersUntilTheyAreClosed() throws IOException {
+    VirtualTime time = new VirtualTime();
+    try (InMemoryCluster cluster = InMemoryCluster.onVirtualTime(time)) {
+      LeaseSettings settings = LeaseSettings.of("report", "a", Duration.ofSeconds(10));
+      JobGroup group =
+          JobGroup.builder(cluster.node("a"), settings, () -> List.of("twice", "twice"), key -> key)
+              .schedule(_ -> Schedule.every(Duration.ofHours(1)))
+              .start((_, _) -> {});
+      JobGroupMeters meters = JobGroupMeters.register(group, registry);
+      time.advance(Duration.ofSeconds(10));
+
+      assertThat(registry.getMeters().stream().map(Row::of))
+          .containsExactlyInAnyOrderElementsOf(
+              rows().stream().filter(row -> row.name().startsWith(GROUP)).toList());
       meters.close();
       assertThat(registry.getMeters()).isEmpty();
     }

@@ -62,14 +62,15 @@ final class MetricsIT {
     return types;
   }
 
-  /** Returns the documented families of partitions and singletons, or else those of a node. */
+  /** Returns the documented families of the recipes, or else those of a node. */
   private static Map<String, String> documented(boolean ofRecipes) throws IOException {
     PrometheusNamingConvention naming = new PrometheusNamingConvention();
     return found(
             "(?m)^\\| `(leasehold\\.[^`]+)` \\| (\\w+) \\| ([\\w-]+) \\|",
             Files.readString(DOCS.resolve("metrics.md")))
         .stream()
-        .filter(row -> row.group(1).matches("leasehold[.](partitions|singleton)[.].*") == ofRecipes)
+        .filter(row ->
+            row.group(1).matches("leasehold[.](partitions|singleton|group)[.].*") == ofRecipes)
         .collect(
             toMap(
                 row -> {
@@ -120,7 +121,7 @@ final class MetricsIT {
       queried.addAll(metricNames(expression));
     }
 
-    // MetersDocumentTest checks that partitions and singletons export their documented metrics.
+    // MetersDocumentTest checks that the recipes export their documented metrics.
     series.addAll(documented(true).keySet());
     queried.remove("leasehold_remote_connected"); // only clients export it; see RemoteLeasesIT
 

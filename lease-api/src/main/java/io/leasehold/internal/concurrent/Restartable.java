@@ -112,7 +112,7 @@ public final class Restartable {
     }
   }
 
-  String name() {
+  public String name() {
     return name;
   }
 

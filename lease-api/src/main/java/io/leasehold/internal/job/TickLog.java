@@ -17,7 +17,11 @@ public record TickLog(String name, boolean atLeastOnce) {
       ShutdownSafeLogger.of("io.leasehold.singleton.Singleton");
 
   public void scheduled(JobRecord record) {
-    record.owedTick().ifPresent(it -> log(Level.INFO, "is scheduled; its next tick is at " + it));
+    if (record.pause() != null) {
+      log(Level.INFO, "is paused since " + record.pause().since() + "; use leasehold jobs resume");
+    } else {
+      record.owedTick().ifPresent(it -> log(Level.INFO, "is scheduled; its next tick is at " + it));
+    }
   }
 
   public void report(Report report) {

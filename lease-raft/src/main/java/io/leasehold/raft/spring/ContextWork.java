@@ -1,6 +1,7 @@
 package io.leasehold.raft.spring;
 
 import io.leasehold.LeaseProvider;
+import io.leasehold.group.JobGroup;
 import io.leasehold.internal.concurrent.RunningRecipe;
 import io.leasehold.internal.concurrent.RunningWork;
 import io.leasehold.partition.Partitions;
@@ -13,8 +14,8 @@ import java.util.stream.Stream;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /**
- * Finds a context's singletons and partition workers: its beans, and the running recipes of its
- * providers. Those of a parent context belong to the parent.
+ * Finds a context's singletons, partition workers and job groups: its beans, and the running
+ * recipes of its providers. Those of a parent context belong to the parent.
  */
 final class ContextWork {
 
@@ -67,6 +68,7 @@ final class ContextWork {
     return switch (recipe) {
       case Singleton it -> it.name() != null && it.statistics() != null && it.state() != null;
       case Partitions it -> it.name() != null && it.statistics() != null;
+      case JobGroup it -> it.name() != null && it.statistics() != null;
       default -> false;
     };
   }

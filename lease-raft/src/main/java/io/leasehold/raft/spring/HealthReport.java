@@ -21,7 +21,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 /** A node's or client's health in the actuator's terms. */
 record HealthReport(String status, Map<String, Object> details) {
 
-  /** The most warnings about singletons, and about workers, that the details spell out. */
+  /** The most warnings about each kind of recipe that the details spell out. */
   private static final int WARNINGS_MAX = 10;
 
   /** Longer than the check's own timeout; reached only if no callback thread is free. */
@@ -103,12 +103,14 @@ record HealthReport(String status, Map<String, Object> details) {
   }
 
   /**
-   * Adds the problems of the partition workers and singletons as warnings. They never change the
-   * status: all instances see an unowned partition or a task that always fails, so a probe would
-   * take all of them out of service.
+   * Adds the problems of the partition workers, singletons and job groups as warnings. They never
+   * change the status: all instances see an unowned partition or a task that always fails, so a
+   * probe would take all of them out of service.
    */
   HealthReport withTasksOf(ConfigurableListableBeanFactory beans) {
-    return with(new WorkerReport(beans).warnings()).with(new SingletonReport(beans).warnings());
+    return with(new WorkerReport(beans).warnings())
+        .with(new SingletonReport(beans).warnings())
+        .with(new GroupReport(beans).warnings());
   }
 
   private HealthReport with(List<String> warnings) {

@@ -25,8 +25,8 @@ import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 
 /**
- * Shows this instance's health, partitions and singletons, and the status of all members. The
- * response consists of maps, which every JSON library can serialize.
+ * Shows this instance's health, partitions, singletons and job groups, and the status of all
+ * members. The response consists of maps, which every JSON library can serialize.
  */
 @Endpoint(id = "leasehold")
 final class LeaseholdEndpoint {
@@ -39,6 +39,7 @@ final class LeaseholdEndpoint {
   private final Optional<ClusterAdmin> admin; // empty if the provider is a test double
   private final WorkerReport workers;
   private final SingletonReport singletons;
+  private final GroupReport groups;
 
   LeaseholdEndpoint(ConfigurableListableBeanFactory beans) {
     RaftLeases member = beans.getBeanProvider(RaftLeases.class).getIfUnique();
@@ -51,6 +52,7 @@ final class LeaseholdEndpoint {
     this.health = HealthReport.check(beans);
     this.workers = new WorkerReport(beans);
     this.singletons = new SingletonReport(beans);
+    this.groups = new GroupReport(beans);
   }
 
   @ReadOperation
@@ -69,6 +71,7 @@ final class LeaseholdEndpoint {
     fields.put("health", Map.of("status", own.status(), "details", own.details()));
     fields.put("partitions", workers.describe());
     fields.put("singletons", singletons.describe());
+    fields.put("groups", groups.describe());
     try {
       fields.put("cluster", describe(cluster.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)));
     } catch (ExecutionException e) {

@@ -1,5 +1,6 @@
 package io.leasehold.raft.spring;
 
+import io.leasehold.group.JobGroup;
 import io.leasehold.partition.Partitions;
 import io.leasehold.singleton.Singleton;
 import org.springframework.boot.LazyInitializationExcludeFilter;
@@ -9,9 +10,9 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.DependsOn;
 
 /**
- * Starts and stops {@link Singleton} and {@link Partitions} beans with the context. It has no
- * condition, because those beans work with any provider, also if {@code leasehold.enabled} is
- * false.
+ * Starts and stops {@link Singleton}, {@link Partitions} and {@link JobGroup} beans with the
+ * context. It has no condition, because those beans work with any provider, also if {@code
+ * leasehold.enabled} is false.
  */
 @AutoConfiguration
 final class LeaseholdLifecycleAutoConfiguration {
@@ -29,12 +30,10 @@ final class LeaseholdLifecycleAutoConfiguration {
     return new WorkStopper(context, context.getBean(WorkStarter.NAME, WorkStarter.class));
   }
 
-  /**
-   * Singleton and Partitions beans are rarely injected, so global lazy initialization would never
-   * create them.
-   */
+  /** These beans are rarely injected, so global lazy initialization would never create them. */
   @Bean
   static LazyInitializationExcludeFilter leaseholdEagerWork() {
-    return LazyInitializationExcludeFilter.forBeanTypes(Singleton.class, Partitions.class);
+    return LazyInitializationExcludeFilter.forBeanTypes(
+        Singleton.class, Partitions.class, JobGroup.class);
   }
 }

@@ -3,6 +3,7 @@ package io.leasehold.raft.spring;
 import io.leasehold.LeaseProvider;
 import io.leasehold.internal.concurrent.RunningRecipe;
 import io.leasehold.internal.concurrent.RunningWork;
+import io.leasehold.internal.time.TimerUse;
 import io.leasehold.raft.internal.meters.RecipeKind;
 import io.leasehold.raft.internal.meters.RunTimeMeters;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -12,6 +13,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.springframework.beans.factory.DisposableBean;
@@ -23,8 +25,9 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.context.annotation.Conditional;
 
 /**
- * Registers the meters of singletons and partition workers in the application's registry, if any.
- * Beans have all meters until the context closes, and other recipes some while they are started.
+ * Registers the meters of singletons, partition workers and job groups in the application's
+ * registry, if any. Beans have all meters until the context closes, and other recipes some while
+ * they are started.
  */
 @AutoConfiguration
 @Conditional(OnEnabledCondition.class)
@@ -47,9 +50,12 @@ public final class LeaseholdWorkMetersAutoConfiguration
   }
 
   private void register(MeterRegistry registry) {
-    Consumer<RunningRecipe> observer =
-        register(RecipeKind.SINGLETON, registry).andThen(register(RecipeKind.WORKER, registry));
-    Consumer<RunningWork> follow = work -> atClose.add(work.observe(observer)::close);
+    BiConsumer<RunningWork, RunningRecipe> observer =
+        register(RecipeKind.SINGLETON, registry)
+            .andThen(register(RecipeKind.WORKER, registry))
+            .andThen(register(RecipeKind.GROUP, registry));
+    Consumer<RunningWork> follow =
+        work -> atClose.add(work.observe(start -> observer.accept(work, start))::close);
     ContextWork.ofProviders(beans).forEach(follow);
     beans.addBeanPostProcessor(
         new BeanPostProcessor() {
@@ -64,17 +70,18 @@ public final class LeaseholdWorkMetersAutoConfiguration
   }
 
   /** Registers the beans' meters, and returns the observer of the other recipes. */
-  private <T> Consumer<RunningRecipe> register(RecipeKind<T> kind, MeterRegistry registry) {
+  private <T> BiConsumer<RunningWork, RunningRecipe> register(
+      RecipeKind<T> kind, MeterRegistry registry) {
     List<T> ofBeans = ContextWork.beans(beans, kind.type()).filter(ContextWork::isReal).toList();
     ofBeans.forEach(bean -> atClose.add(kind.register(bean, registry, Tags.empty())::close));
     Set<String> names = ofBeans.stream().map(kind.name()).collect(Collectors.toSet());
     RunTimeMeters<T> others = new RunTimeMeters<>(kind, registry);
     atClose.add(others::close);
     Set<RunningRecipe> seen = ConcurrentHashMap.newKeySet();
-    return start ->
+    return (work, start) ->
         ContextWork.recipeOf(start, kind.type())
             .filter(recipe -> !names.contains(kind.name().apply(recipe)) && seen.add(start))
-            .map(others::add)
+            .map(recipe -> others.add(recipe, TimerUse.of(work.virtualTimer())))
             .ifPresent(meters ->
                 start
                     .closed()

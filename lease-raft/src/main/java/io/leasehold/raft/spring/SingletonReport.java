@@ -51,6 +51,16 @@ final class SingletonReport {
     fields.put("name", singleton.name());
     fields.put("started", singleton.isStarted());
     fields.put("state", singleton.state().name());
+    if (singleton.statistics().scheduled()) {
+      fields.put("localState", singleton.state().name());
+      fields.put("state", record.map(JobInfo::state).orElse(JobInfo.State.UNKNOWN).name());
+    }
+    record
+        .flatMap(JobInfo::pause)
+        .ifPresent(pause -> {
+          fields.put("pausedSince", pause.since().toString());
+          fields.put("pausedBy", pause.by());
+        });
     fields.put(
         "failing", singleton.statistics().failing() || record.filter(JobInfo::failing).isPresent());
     fields.put("stuck", singleton.statistics().stuck());
@@ -58,7 +68,11 @@ final class SingletonReport {
         .flatMap(JobInfo::lastSuccess)
         .or(singleton.statistics()::lastSuccess)
         .ifPresent(time -> fields.put("lastSuccess", time.toString()));
-    singleton.statistics().nextTick().ifPresent(time -> fields.put("nextTick", time.toString()));
+    record
+        .filter(JobInfo::known)
+        .map(JobInfo::nextTick)
+        .orElseGet(singleton.statistics()::nextTick)
+        .ifPresent(time -> fields.put("nextTick", time.toString()));
     singleton
         .statistics()
         .runningTick()

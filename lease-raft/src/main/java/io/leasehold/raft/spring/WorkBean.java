@@ -1,5 +1,6 @@
 package io.leasehold.raft.spring;
 
+import io.leasehold.group.JobGroup;
 import io.leasehold.internal.concurrent.RunningRecipe.Handle;
 import io.leasehold.internal.singleton.ShutdownGrace;
 import io.leasehold.partition.Partitions;
@@ -11,7 +12,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
-/** The lifecycle methods of a {@link Singleton} or {@link Partitions} bean. */
+/** The lifecycle methods of a {@link Singleton}, {@link Partitions} or {@link JobGroup} bean. */
 record WorkBean(
     String name, Runnable start, Supplier<CompletionStage<Void>> stop, ShutdownGrace grace) {
 
@@ -25,19 +26,20 @@ record WorkBean(
       return Optional.of(
           new WorkBean(name, partitions::start, partitions::stop, Partitions.graceOf(partitions)));
     }
+    if (bean instanceof JobGroup group) {
+      return Optional.of(new WorkBean(name, group::start, group::stop, JobGroup.graceOf(group)));
+    }
     return Optional.empty();
   }
 
   /** Returns a running recipe, which need not be a bean, under its own name. */
   static WorkBean of(Handle handle) {
-    Object recipe = handle.recipe();
-    return of(recipe instanceof Singleton it ? it.name() : ((Partitions) recipe).name(), recipe)
-        .orElseThrow();
+    return of(handle.starts().name(), handle.recipe()).orElseThrow();
   }
 
   /** Returns the existing singleton-scoped beans of this factory, without those of its parent. */
   static List<WorkBean> in(ConfigurableListableBeanFactory beans) {
-    return Stream.of(Singleton.class, Partitions.class)
+    return Stream.of(Singleton.class, Partitions.class, JobGroup.class)
         .flatMap(type -> Stream.of(beans.getBeanNamesForType(type, false, false)))
         .filter(beans::containsSingleton)
         .flatMap(name -> of(name, beans.getBean(name)).stream())

@@ -3,7 +3,9 @@ package io.leasehold.raft.spring;
 import static io.leasehold.testing.Proxies.proxy;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseProvider;
@@ -11,17 +13,21 @@ import io.leasehold.LeaseSettings;
 import io.leasehold.memory.InMemoryCluster;
 import io.leasehold.partition.Partitions;
 import io.leasehold.raft.SingletonMeters;
+import io.leasehold.singleton.Jobs;
 import io.leasehold.singleton.Singleton;
 import io.leasehold.singleton.SingletonContext;
 import io.leasehold.time.VirtualTime;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -206,7 +212,7 @@ final class RunTimeWorkTest {
   void sharedSeriesReportsItsWorstJobEvenIfAPlainSingletonCreatedIt() {
     context.refresh();
     IntStream.rangeClosed(0, 100).forEach(it -> start("task-" + it));
-    List.of("tenant-1", "tenant-2").forEach(this::failingJob);
+    IntStream.range(0, 102).forEach(it -> failingJob("tenant-" + it));
     time.advance(ofSeconds(150));
 
     assertThat(
@@ -216,6 +222,48 @@ final class RunTimeWorkTest {
                 .gauge()
                 .value())
         .isEqualTo(3);
+  }
+
+  @Test
+  void failingJobsHaveTheirOwnSeriesAlsoAfterAHundredOtherNames() {
+    context.refresh();
+    IntStream.range(0, 150).forEach(it -> start("task-" + it).close());
+    AtomicBoolean recovered = new AtomicBoolean();
+    failingJob("tenant-1");
+    time.advance(ofMinutes(2));
+    singleton("tenant-2")
+        .every(ofMinutes(1))
+        .startAsync(_ -> recovered.get() ? completedFuture(null) : failedFuture(new IOException()));
+    time.advance(ofMinutes(2));
+    assertThat(failingSeries()).isEqualTo(Map.of("tenant-1", 1.0, "tenant-2", 1.0));
+
+    recovered.set(true);
+    time.advance(ofMinutes(12));
+    assertThat(failingSeries()).isEqualTo(Map.of("tenant-1", 1.0, "(others)", 0.0));
+  }
+
+  private Map<String, Double> failingSeries() {
+    return registry.get("leasehold.singleton.failing").gauges().stream()
+        .collect(toMap(it -> String.valueOf(it.getId().getTag("singleton")), Gauge::value));
+  }
+
+  @Test
+  void pausedJobShowsItsPauseAndItsOwedTickButNoMissedTicks() {
+    context.refresh();
+    failingJob("tenant-1");
+    time.advance(ofSeconds(150));
+
+    var _ = Jobs.of(leases, () -> Instant.EPOCH.plusNanos(time.nanos())).pause("tenant-1", "ann");
+    time.advance(ofMinutes(20));
+
+    assertThat(List.of("paused.since", "missed.ticks", "failing", "overdue", "running"))
+        .map(name -> registry.get("leasehold.singleton." + name).gauge().value())
+        .containsExactly(150.0, 0.0, 0.0, 0.0, 1.0);
+    assertThat(rows().getFirst())
+        .containsEntry("state", "PAUSED")
+        .containsEntry("localState", "RUNNING")
+        .containsEntry("pausedBy", "ann")
+        .containsEntry("nextTick", "1970-01-01T00:03:00Z");
   }
 
   @ParameterizedTest

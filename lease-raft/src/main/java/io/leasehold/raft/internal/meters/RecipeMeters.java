@@ -1,11 +1,14 @@
 package io.leasehold.raft.internal.meters;
 
 import io.leasehold.Subscription;
+import io.leasehold.internal.time.Periodic;
+import io.leasehold.internal.time.TimerUse;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,6 +26,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,10 +35,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecipeMeters<T> implements AutoCloseable {
 
+  /** How often series that come and go are brought up to date. */
+  static final Duration REVIEW_INTERVAL = Duration.ofSeconds(10);
+
   private final MeterRegistry registry;
   private final String prefix;
   private final Tags tags;
   private final Map<String, Meter> meters = new ConcurrentHashMap<>();
+  private final Map<String, ValueFlags> valueFlags = new ConcurrentHashMap<>();
   private final List<Total> totals = new CopyOnWriteArrayList<>();
   private final Map<Object, T> recipes = new HashMap<>();
   private final Object firstKey = new Object();
@@ -96,6 +104,36 @@ public final class RecipeMeters<T> implements AutoCloseable {
         it -> time.apply(it).map(Instant::toEpochMilli).orElse(0L) / 1e3);
   }
 
+  /** Like {@link #timestamp}, for the earliest time. */
+  void earliest(String name, String description, Function<T, Stream<Instant>> times) {
+    gauge(
+        name,
+        description,
+        "seconds",
+        () ->
+            recipes().stream().flatMap(times).mapToLong(Instant::toEpochMilli).min().orElse(0)
+                / 1e3);
+  }
+
+  /** Registers a series of 1 for each current value of a further tag. */
+  void flagPerValue(
+      String name,
+      String description,
+      String tag,
+      Function<T, Stream<String>> values,
+      Supplier<TimerUse> timers) {
+    valueFlags.computeIfAbsent(
+        name,
+        _ ->
+            new ValueFlags(
+                MultiGauge.builder(prefix + name)
+                    .description(description)
+                    .tags(tags)
+                    .register(registry),
+                () -> recipes().stream().flatMap(values).map(it -> Tags.of(tag, it)),
+                timers.get()));
+  }
+
   private void gauge(
       String name, String description, @Nullable String unit, Supplier<Number> value) {
     meters.computeIfAbsent(
@@ -146,7 +184,35 @@ public final class RecipeMeters<T> implements AutoCloseable {
 
   @Override
   public void close() {
+    valueFlags.values().forEach(ValueFlags::close);
     meters.values().forEach(registry::remove);
+  }
+
+  private static final class ValueFlags {
+    private final MultiGauge gauge;
+    private final Supplier<Stream<Tags>> rows;
+    private final TimerUse timer;
+    private final Periodic reviews;
+    private boolean closed;
+
+    ValueFlags(MultiGauge gauge, Supplier<Stream<Tags>> rows, TimerUse timer) {
+      this.gauge = gauge;
+      this.rows = rows;
+      this.timer = timer;
+      this.reviews = new Periodic(timer.timer(), REVIEW_INTERVAL, this::review).start();
+    }
+
+    private synchronized void review() {
+      Stream<Tags> current = closed ? Stream.empty() : rows.get().distinct();
+      gauge.register(current.<MultiGauge.Row<?>>map(it -> MultiGauge.Row.of(it, 1)).toList());
+    }
+
+    synchronized void close() {
+      closed = true;
+      reviews.cancel();
+      timer.close().run();
+      review();
+    }
   }
 
   private final class Total {
