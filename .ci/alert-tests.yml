@@ -767,3 +767,103 @@ tests:
             exp_annotations:
               summary: "Job (others) has missed two ticks in a row, or a tick is overdue"
               remedy: *JobNotSucceeding
+
+  - name: a job and a key are paused for a little over a day
+    interval: 1m
+    input_series:
+      - series: 'leasehold_singleton_paused_since_seconds{singleton="billing", instance="a"}'
+        values: 60x1459 0x10
+      - series: 'leasehold_singleton_paused_since_seconds{singleton="billing", instance="b"}'
+        values: 0x1470
+      - series: 'leasehold_group_paused_since_seconds{group="report", instance="a"}'
+        values: 60x1459 0x10
+    alert_rule_test:
+      - {alertname: LeaseholdJobPaused, eval_time: 1440m, exp_alerts: []}
+      - alertname: LeaseholdJobPaused
+        eval_time: 1442m
+        exp_alerts:
+          - exp_labels: {severity: warning, singleton: billing}
+            exp_annotations:
+              summary: "A job of billing has been paused for over a day"
+              remedy: &JobPaused "Run leasehold jobs to see who paused it, and leasehold jobs resume when the reason has ended. A job with atLeastOnce() then abandons the ticks that are over seven days old."
+          - exp_labels: {severity: warning, group: report}
+            exp_annotations:
+              summary: "A job of report has been paused for over a day"
+              remedy: *JobPaused
+      - {alertname: LeaseholdJobPaused, eval_time: 1463m, exp_alerts: []}
+
+  - name: one key always fails and moves, a second fails later, and a third only briefly
+    interval: 1m
+    input_series:
+      - series: 'leasehold_group_key_failing{group="report", key="acme", instance="a"}'
+        values: 1x3 stale
+      - series: 'leasehold_group_key_failing{group="report", key="acme", instance="b"}'
+        values: _x4 1x20
+      - series: 'leasehold_group_key_failing{group="report", key="zeta", instance="a"}'
+        values: _x10 1x14
+      - series: 'leasehold_group_key_failing{group="report", key="blip", instance="a"}'
+        values: 1 1 stale
+    alert_rule_test:
+      - {alertname: LeaseholdGroupKeyFailing, eval_time: 4m, exp_alerts: []}
+      - alertname: LeaseholdGroupKeyFailing
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: warning, group: report, key: acme}
+            exp_annotations:
+              summary: "Key acme of job group report keeps failing"
+              remedy: &KeyFailing "Run leasehold jobs with the prefix GROUP/KEY for the outcome, and search the instances' logs for the key. Correct an invalid key in the source. If an old tick is still running, take a thread dump, restart its instance and give the group a timeout."
+      - alertname: LeaseholdGroupKeyFailing
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: warning, group: report, key: acme}
+            exp_annotations:
+              summary: "Key acme of job group report keeps failing"
+              remedy: *KeyFailing
+          - exp_labels: {severity: warning, group: report, key: zeta}
+            exp_annotations:
+              summary: "Key zeta of job group report keeps failing"
+              remedy: *KeyFailing
+
+  - name: a source fails briefly, and then lastingly
+    interval: 1m
+    input_series:
+      - series: 'leasehold_group_source_failing{group="report", instance="a"}'
+        values: 1 1 0x5 1x10
+    alert_rule_test:
+      - {alertname: LeaseholdGroupSourceFailing, eval_time: 6m, exp_alerts: []}
+      - alertname: LeaseholdGroupSourceFailing
+        eval_time: 14m
+        exp_alerts:
+          - exp_labels: {severity: warning, group: report, instance: a}
+            exp_annotations:
+              summary: "Job group report cannot read its source on a"
+              remedy: "The instance's log has the cause. Its known keys go on, but it misses new, changed and removed keys, and joins only after its first read."
+
+  - name: keys move, later some have no instance, and then all instances are gone
+    interval: 1m
+    input_series:
+      - series: 'leasehold_group_keys{group="report", instance="a"}'
+        values: 500x20 stale
+      - series: 'leasehold_group_started{group="report", instance="a"}'
+        values: 1x20 stale
+      - series: 'leasehold_group_jobs{group="report", instance="a"}'
+        values: 500 300 250x18 stale
+      - series: 'leasehold_group_jobs{group="report", instance="b"}'
+        values: 0 0 250x7 240x10 stale
+    alert_rule_test:
+      - {alertname: LeaseholdGroupKeysUnowned, eval_time: 7m, exp_alerts: []}
+      - alertname: LeaseholdGroupKeysUnowned
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: critical, group: report}
+            exp_annotations:
+              summary: "Keys of job group report are on no scraped instance: 10"
+              remedy: "Run leasehold partitions with the name GROUP.group. Check the instances' logs for rejected acquires, failing partitions and different counts of partitions, and check that all instances are scraped."
+      - {alertname: LeaseholdGroupInstancesGone, eval_time: 24m, exp_alerts: []}
+      - alertname: LeaseholdGroupInstancesGone
+        eval_time: 27m
+        exp_alerts:
+          - exp_labels: {severity: critical, group: report}
+            exp_annotations:
+              summary: "No instance of job group report is running, or none can be scraped"
+              remedy: "Start the instances, or fix the scrape. If the group was retired or renamed, silence this alert for its name for seven days."

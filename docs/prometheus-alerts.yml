@@ -240,3 +240,53 @@ groups:
         annotations:
           summary: "Job {{ $labels.singleton }} has missed two ticks in a row, or a tick is overdue"
           remedy: "Run leasehold jobs for the holder, the outcome and the error. If an old tick is still running, it hangs: take a thread dump, restart its instance and give the job a timeout. If a tick can never succeed, run leasehold jobs skip."
+
+      # Only the holder reports a pause. The window bridges a move.
+      - alert: LeaseholdJobPaused
+        expr: |
+          time() - min by (cluster, singleton) (max_over_time(leasehold_singleton_paused_since_seconds[2m]) > 0) > 86400
+          or time() - min by (cluster, group) (max_over_time(leasehold_group_paused_since_seconds[2m]) > 0) > 86400
+        labels:
+          severity: warning
+        annotations:
+          summary: "A job of {{ or $labels.singleton $labels.group }} has been paused for over a day"
+          remedy: "Run leasehold jobs to see who paused it, and leasehold jobs resume when the reason has ended. A job with atLeastOnce() then abandons the ticks that are over seven days old."
+
+      # The window bridges a move.
+      - alert: LeaseholdGroupKeyFailing
+        expr: max by (cluster, group, key) (max_over_time(leasehold_group_key_failing[2m])) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Key {{ $labels.key }} of job group {{ $labels.group }} keeps failing"
+          remedy: "Run leasehold jobs with the prefix GROUP/KEY for the outcome, and search the instances' logs for the key. Correct an invalid key in the source. If an old tick is still running, take a thread dump, restart its instance and give the group a timeout."
+
+      - alert: LeaseholdGroupSourceFailing
+        expr: leasehold_group_source_failing > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Job group {{ $labels.group }} cannot read its source on {{ $labels.instance }}"
+          remedy: "The instance's log has the cause. Its known keys go on, but it misses new, changed and removed keys, and joins only after its first read."
+
+      - alert: LeaseholdGroupKeysUnowned
+        expr: max by (cluster, group) (leasehold_group_keys) - sum by (cluster, group) (leasehold_group_jobs) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Keys of job group {{ $labels.group }} are on no scraped instance: {{ $value }}"
+          remedy: "Run leasehold partitions with the name GROUP.group. Check the instances' logs for rejected acquires, failing partitions and different counts of partitions, and check that all instances are scraped."
+
+      - alert: LeaseholdGroupInstancesGone
+        expr: |
+          max by (cluster, group) (max_over_time(leasehold_group_started[7d])) > 0
+          unless on (cluster, group) leasehold_group_started
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "No instance of job group {{ $labels.group }} is running, or none can be scraped"
+          remedy: "Start the instances, or fix the scrape. If the group was retired or renamed, silence this alert for its name for seven days."
