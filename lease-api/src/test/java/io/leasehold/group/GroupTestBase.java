@@ -24,6 +24,7 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -50,7 +51,7 @@ abstract class GroupTestBase {
   final LeaseProvider observer = cluster.node("observer");
   final List<Tenant> table = new ArrayList<>();
   final List<Run> started = new ArrayList<>();
-  final List<Run> done = new ArrayList<>();
+  final List<Run> done = new CopyOnWriteArrayList<>();
 
   /** Replaces the table for some nodes. */
   final Map<String, Callable<Iterable<Tenant>>> sources = new HashMap<>();

@@ -1,4 +1,4 @@
-package com.example.tenants;
+package io.leasehold.group;
 
 import io.leasehold.partition.PartitionContext;
 import io.leasehold.partition.PartitionTask;
@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-public record TenantJobs(Tenants tenants, Function<String, Singleton> newJob, Duration poll)
+/** Stands in for a service that spreads its own jobs with partitions, beside a group. */
+record TenantJobs(Tenants tenants, Function<String, Singleton> newJob, Duration poll)
     implements PartitionTask {
 
-  public record Tenant(String name, boolean cancelled) {}
+  record Tenant(String name, boolean cancelled) {}
 
-  /** Your table of tenants. */
-  public interface Tenants {
+  interface Tenants {
     List<Tenant> all();
 
     void delete(String name);
