@@ -2,9 +2,11 @@ package io.leasehold.singleton;
 
 import io.leasehold.internal.job.JobPosition;
 import io.leasehold.internal.job.JobRecord.Outcome;
+import io.leasehold.internal.job.JobRules.Report;
 import io.leasehold.internal.job.JobStart;
 import io.leasehold.internal.job.TickLog;
 import io.leasehold.time.Ticker;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +56,13 @@ final class TickObserver implements TaskRun.Observer {
     if (run.hasTimedOut()) {
       parts.counts().failed();
     }
+    if (movesByChoice()) {
+      log.report(
+          new Report(
+              Level.INFO,
+              "stops its tick of " + run.tickTime() + ", which the next holder continues"));
+      return;
+    }
     log.cancelled(run.tickTime(), reason);
   }
 
@@ -65,6 +74,16 @@ final class TickObserver implements TaskRun.Observer {
     } else {
       parts.listener().stuck(ttl);
     }
+  }
+
+  /** These options ask for a long tick to end its step at a stop, and to continue elsewhere. */
+  private boolean movesByChoice() {
+    return log.atLeastOnce()
+        && parts.grace().length().isZero()
+        && parts.task() instanceof Task.Blocking
+        && !run.isInterruptible()
+        && !run.hasTimedOut()
+        && run.isHeld();
   }
 
   /** Returns null while the task runs. */
