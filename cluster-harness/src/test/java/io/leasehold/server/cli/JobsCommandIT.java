@@ -4,6 +4,7 @@ import static io.leasehold.harness.Waiting.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
 import io.leasehold.server.client.Responses;
 import io.leasehold.server.wire.JobRow;
@@ -129,6 +130,45 @@ final class JobsCommandIT {
   }
 
   @Test
+  void operatorPausesAndResumesAFailingJobAndRemovesItsPosition(@TempDir Path root) {
+    cluster = new EmbeddedCluster(root);
+    runUntil(FIRST, JobInfo.Outcome.SUCCEEDED);
+    assertThat(succeed("jobs", "--failing")).isEqualTo("No job is failing.\n");
+    runUntil(SECOND, JobInfo.Outcome.FAILED);
+    assertThat(succeed("jobs", "--failing")).contains("bill");
+    assertThat(as("app", "jobs", "pause", "bill").err()).contains("no right to change a job");
+    assertThat(as("ops", "jobs", "pause", "bil").err()).contains("has no record");
+
+    try (Singleton _ = start(SECOND)) {
+      assertThat(succeed("jobs", "pause", "bill")).startsWith("Paused job").contains("seven days");
+    }
+    assertThat(succeed("jobs"))
+        .containsPattern("bill +- +PAUSED")
+        .containsPattern("bill: paused since \\S+ by ");
+    assertThat(as("app", "jobs", "resume", "--prefix=b").err()).contains("no right");
+    assertThat(succeed("jobs", "resume", "--prefix=b")).startsWith("Resumed 1 of 1 jobs");
+    assertThat(succeed("jobs", "pause", "--prefix=b", "--json"))
+        .isEqualTo("{\"name\":\"bill\",\"changed\":true,\"error\":null}\n");
+    await()
+        .untilAsserted(() ->
+            assertThat(audit.messages())
+                .allMatch(it -> it.contains("client ops/") && it.contains("'bill/pause'"))
+                .map(it -> it.contains("1 pause"))
+                .containsExactly(true, false, true));
+
+    Lease position =
+        cluster.node("n1").lease(LeaseSettings.of("bill/position", "tick", Duration.ofMinutes(1)));
+    Responses.await(position.acquire());
+    position.checkpoint(position.fencingToken().orElseThrow()).save("7");
+    Responses.await(position.release());
+    assertThat(succeed("jobs", "remove", "bill"))
+        .contains("Removed its pause", "Kept its position");
+    assertThat(succeed("jobs", "remove", "bill", "--position")).contains("Deleted its position");
+    assertThat(Responses.await(cluster.node("n1").inspector().listCheckpoints("", "", 9)))
+        .isEmpty();
+  }
+
+  @Test
   void recordInTheFutureIsRemovedOnlyByForceAndAWrongTimeIsRefused(@TempDir Path root) {
     cluster = new EmbeddedCluster(root);
     runUntil(Instant.parse("2999-01-01T00:00:00Z"), JobInfo.Outcome.SUCCEEDED);
@@ -150,12 +190,18 @@ final class JobsCommandIT {
             List.of(
                 Run.of("jobs", "run", "bill", "--tick=2020-01-01T03:00"),
                 Run.of("jobs", "--prefix=b", "remove", "bill"),
-                Run.of("jobs", "skip", " ")))
+                Run.of("jobs", "skip", " "),
+                Run.of("jobs", "pause"),
+                Run.of("jobs", "pause", "--prefix="),
+                Run.of("jobs", "resume", "bill", "--prefix=b")))
         .allSatisfy(run -> assertThat(run.code()).isEqualTo(2))
         .map(Run::err)
         .satisfiesExactly(
             it -> assertThat(it).contains("is not a time with an offset"),
             it -> assertThat(it).contains("--prefix must follow 'remove'"),
-            it -> assertThat(it).contains("NAME must not be blank"));
+            it -> assertThat(it).contains("NAME must not be blank"),
+            it -> assertThat(it).contains("either NAME or a --prefix"),
+            it -> assertThat(it).contains("either NAME or a --prefix"),
+            it -> assertThat(it).contains("either NAME or a --prefix"));
   }
 }

@@ -64,7 +64,7 @@ final class ClientPortConnection implements Connection {
     return leases;
   }
 
-  private LeaseInspector inspector() {
+  LeaseInspector inspector() {
     return provider().inspector();
   }
 

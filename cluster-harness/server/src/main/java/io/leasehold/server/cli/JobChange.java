@@ -2,6 +2,9 @@ package io.leasehold.server.cli;
 
 import static io.leasehold.server.client.Responses.await;
 
+import io.leasehold.internal.job.JobPosition;
+import io.leasehold.internal.job.JobRecord;
+import io.leasehold.internal.job.PauseSwitch;
 import io.leasehold.internal.text.Quoted;
 import io.leasehold.server.wire.JobRow;
 import io.leasehold.singleton.JobInfo.Request;
@@ -19,7 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** The subcommands of {@code jobs}. */
+/** The subcommands of {@code jobs} that store a request. */
 abstract sealed class JobChange implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
@@ -33,29 +36,32 @@ abstract sealed class JobChange implements Callable<Integer> {
   @SuppressWarnings("NullAway.Init") // picocli fills the fields
   JobChange() {}
 
-  /** The request, whether it is already done, and the request that it has replaced. */
-  record Result(Request request, boolean done, Optional<Request> dropped) {
+  /**
+   * The request, whether it is already done, the request that it has replaced, and further lines of
+   * text.
+   */
+  record Result(Request request, boolean done, Optional<Request> dropped, String notes) {
 
     static Result requested(Action action, Instant tick) {
-      return new Result(new Request(action, Optional.of(tick)), false, Optional.empty());
+      return new Result(new Request(action, Optional.of(tick)), false, Optional.empty(), "");
     }
   }
 
-  abstract Result change(Jobs jobs, String job);
+  abstract Result change(ClientPortConnection connection, String job);
 
   @Override
   public final Integer call() {
     ParentOptions.rejectIgnored(spec);
     NameParameter.check(spec, name);
     try (ClientPortConnection connection = new ClientPortConnection(client.config(spec))) {
-      Result result = change(connection.jobs(), name);
+      Result result = change(connection, name);
       JobRow.Change row =
           new JobRow.Change(
               name,
               JobRow.Request.of(result.request()),
               result.done(),
               result.dropped().map(JobRow.Request::of).orElse(null));
-      json.print(spec, List.of(row), _ -> text(result));
+      json.print(spec, List.of(row), _ -> text(result) + result.notes());
       return 0;
     }
   }
@@ -90,9 +96,10 @@ abstract sealed class JobChange implements Callable<Integer> {
     private @Nullable Instant tick;
 
     @Override
-    Result change(Jobs jobs, String job) {
+    Result change(ClientPortConnection connection, String job) {
       return Result.requested(
-          Action.RUN, await(tick == null ? jobs.run(job) : jobs.run(job, tick)));
+          Action.RUN,
+          await(tick == null ? connection.jobs().run(job) : connection.jobs().run(job, tick)));
     }
   }
 
@@ -106,8 +113,8 @@ abstract sealed class JobChange implements Callable<Integer> {
   static final class Skip extends JobChange {
 
     @Override
-    Result change(Jobs jobs, String job) {
-      return Result.requested(Action.SKIP, await(jobs.skip(job)));
+    Result change(ClientPortConnection connection, String job) {
+      return Result.requested(Action.SKIP, await(connection.jobs().skip(job)));
     }
   }
 
@@ -116,7 +123,7 @@ abstract sealed class JobChange implements Callable<Integer> {
       mixinStandardHelpOptions = true,
       description = {
         "Remove a job's record, with the ticks that it owes and any pending request.",
-        "A job that still runs starts again as a new job."
+        "A job that still runs starts again as a new job, and stays paused if it is. Otherwise its pause is removed too."
       })
   static final class Remove extends JobChange {
 
@@ -125,11 +132,37 @@ abstract sealed class JobChange implements Callable<Integer> {
         description = "Also remove a record that is in the future. Ticks that ran early run again.")
     private boolean force;
 
+    @Option(
+        names = "--position",
+        description = "Also delete the position that the job's ticks have saved.")
+    private boolean position;
+
     @Override
-    Result change(Jobs jobs, String job) {
-      Jobs.Removal removal = await(force ? jobs.forceRemove(job) : jobs.remove(job));
+    Result change(ClientPortConnection connection, String job) {
+      var pause = connection.inspector().findCheckpoint(PauseSwitch.leaseOf(job));
+      var saved = connection.inspector().findCheckpoint(JobPosition.leaseOf(job));
+      boolean paused =
+          await(pause).flatMap(PauseSwitch::parse).filter(PauseSwitch::paused).isPresent();
+      boolean hasPosition =
+          await(saved).filter(it -> !it.text().startsWith(JobRecord.TAG)).isPresent();
+      Jobs jobs = connection.jobs();
+      Jobs.Removal removal =
+          await(
+              position
+                  ? jobs.removeWithPosition(job, force)
+                  : force ? jobs.forceRemove(job) : jobs.remove(job));
+      String notes = "";
+      if (paused) {
+        notes += removal.done() ? "Removed its pause.\n" : "It stays paused.\n";
+      }
+      if (hasPosition) {
+        notes +=
+            position
+                ? "Deleted its position.\n"
+                : "Kept its position; to delete that too, repeat this command with --position.\n";
+      }
       return new Result(
-          new Request(Action.REMOVE, Optional.empty()), removal.done(), removal.dropped());
+          new Request(Action.REMOVE, Optional.empty()), removal.done(), removal.dropped(), notes);
     }
   }
 }

@@ -46,16 +46,12 @@ final class JobTable {
   }
 
   private static Table.Cell state(JobInfo job) {
-    if (!job.known()) {
-      return new Table.Cell("UNKNOWN", Style.fg_yellow);
-    }
-    if (job.failing()) {
-      return new Table.Cell("FAILING", Style.fg_red);
-    }
-    if (job.holder().isEmpty()) {
-      return new Table.Cell("UNOWNED", Style.fg_yellow);
-    }
-    return plain(job.runningTick().isPresent() ? "RUNNING" : "IDLE");
+    String state = job.state().name();
+    return switch (job.state()) {
+      case FAILING -> new Table.Cell(state, Style.fg_red);
+      case UNKNOWN, PAUSED, UNOWNED -> new Table.Cell(state, Style.fg_yellow);
+      case RUNNING, IDLE -> plain(state);
+    };
   }
 
   /** The record has no exception's message, because every identity can read it. */
@@ -72,6 +68,15 @@ final class JobTable {
     if (!job.known()) {
       notes.add(
           "this release cannot read the record; use the release that runs the job, or `leasehold jobs remove`");
+    }
+    job.pause()
+        .ifPresent(pause ->
+            notes.add(
+                "paused since "
+                    + pause.since().truncatedTo(ChronoUnit.SECONDS)
+                    + (pause.by().isEmpty() ? "" : " by " + Quoted.text(pause.by()))));
+    if (job.pausePending() || job.resumePending()) {
+      notes.add("a %s is pending".formatted(job.pausePending() ? "pause" : "resume"));
     }
     if (job.inFuture()) {
       notes.add(

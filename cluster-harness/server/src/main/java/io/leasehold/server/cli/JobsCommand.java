@@ -9,17 +9,24 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 @Command(
     name = "jobs",
     mixinStandardHelpOptions = true,
     description = {
-      "List scheduled jobs, repeat or skip a tick, or remove a job's record.",
+      "List, pause or resume scheduled jobs, repeat or skip a tick, or remove a job's record.",
       "Shows each job's holder, last tick with its outcome, and next tick, even while no instance runs."
     },
     synopsisSubcommandLabel = "[COMMAND]",
-    subcommands = {JobChange.Run.class, JobChange.Skip.class, JobChange.Remove.class})
+    subcommands = {
+      JobPause.Pause.class,
+      JobPause.Resume.class,
+      JobChange.Run.class,
+      JobChange.Skip.class,
+      JobChange.Remove.class
+    })
 final class JobsCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
@@ -28,6 +35,9 @@ final class JobsCommand implements Callable<Integer> {
   @Mixin private JsonOutput json;
   @Mixin private NamePrefix prefix;
 
+  @Option(names = "--failing", description = "Only the jobs that are FAILING or UNKNOWN.")
+  private boolean failing;
+
   @SuppressWarnings("NullAway.Init") // picocli fills the fields
   JobsCommand() {}
 
@@ -35,9 +45,15 @@ final class JobsCommand implements Callable<Integer> {
   public Integer call() {
     String start = prefix.checked(spec);
     String none =
-        start.isEmpty() ? "No job has a record.\n" : "No job with this prefix has a record.\n";
+        "No job%s %s.\n"
+            .formatted(
+                start.isEmpty() ? "" : " with this prefix",
+                failing ? "is failing" : "has a record");
     try (ClientPortConnection connection = new ClientPortConnection(client.config(spec))) {
-      List<JobInfo> jobs = await(connection.jobs().list(start));
+      List<JobInfo> jobs =
+          await(connection.jobs().list(start)).stream()
+              .filter(job -> !failing || job.failing() || !job.known())
+              .toList();
       json.print(
           spec,
           jobs.stream().map(JobRow::of).toList(),

@@ -21,7 +21,21 @@ public record JobRow(
     @Nullable String nextTick,
     long behindMillis,
     @Nullable Request request,
-    @Nullable String refusedTick) {
+    @Nullable String refusedTick,
+    JobInfo.State state,
+    @Nullable Pause pause,
+    boolean pausePending,
+    boolean resumePending) {
+
+  /** A confirmed pause. */
+  public record Pause(String since, String by) {}
+
+  /**
+   * One job in the output of {@code jobs pause} and {@code resume}.
+   *
+   * @param error why the change is rejected or unconfirmed
+   */
+  public record PauseChange(String name, boolean changed, @Nullable String error) {}
 
   /** The end of an attempt, or a missed tick. */
   public record Result(
@@ -66,7 +80,11 @@ public record JobRow(
         text(job.nextTick()),
         job.behind().toMillis(),
         job.request().map(Request::of).orElse(null),
-        text(job.refusedTick()));
+        text(job.refusedTick()),
+        job.state(),
+        job.pause().map(it -> new Pause(it.since().toString(), it.by())).orElse(null),
+        job.pausePending(),
+        job.resumePending());
   }
 
   private static @Nullable String text(Optional<Instant> time) {
