@@ -82,6 +82,8 @@ final class ReadmeTest {
         abstract void saveCheckpoint(long token);
         abstract void serveOrders(SingletonContext context);
         abstract void loadCheckpoint(long token);
+        abstract String forwardOrdersAfter(String id);
+        abstract boolean importPage(int page);
         abstract long loadCheckpoint(Connection tx) throws SQLException;
         abstract boolean writeBatch(Connection tx, long checkpoint) throws SQLException;
       """;

@@ -59,6 +59,13 @@ public record JobRecord(
   /** Allows each wall clock an error of 30 s in either direction. */
   private static final Duration CLOCK_ALLOWANCE = Duration.ofMinutes(1);
 
+  public JobRecord {
+    if (pause != null && last != null) {
+      String error = RecordText.firstLine(last.error(), RecordText.PAUSED_ERROR_BYTES_MAX);
+      last = new Result(last.tick(), last.outcome(), last.at(), last.owner(), error);
+    }
+  }
+
   /** An unfinished tick, and the number of its attempts that have started. */
   public record Open(Instant tick, int attempts) {}
 

@@ -27,6 +27,9 @@ final class RecordText {
   static final int OWNER_BYTES_MAX = 128;
   static final int ERROR_BYTES_MAX = 256;
 
+  /** Leaves room in the checkpoint for the line of the pause. */
+  static final int PAUSED_ERROR_BYTES_MAX = 224;
+
   private static final String NEVER = "never";
   private static final String UNKNOWN = "unknown";
 

@@ -3,6 +3,7 @@ package io.leasehold.internal.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.LeaseLimits;
+import io.leasehold.SavedCheckpoint;
 import io.leasehold.internal.job.JobRecord.Attempt;
 import io.leasehold.internal.job.JobRecord.Backoff;
 import io.leasehold.internal.job.JobRecord.Open;
@@ -12,7 +13,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** These texts are stored in clusters, so every later release must read them. Never edit them. */
 final class ReleasedJobFormatsTest {
@@ -97,6 +101,41 @@ final class ReleasedJobFormatsTest {
   }
 
   @Test
+  void onlyAPausedRecordHasVersionTwo() {
+    JobRecord running = JobRecord.parse(RECORD).orElseThrow();
+    String paused = RECORD.replace("job 1", "job 2") + "\npaused 21 22 ";
+    for (String state : List.of("HELD", "RUN", "RESTORED")) {
+      JobRecord record = JobRecord.parse(paused + state).orElseThrow();
+      assertThat(record.pause())
+          .isEqualTo(new JobRecord.Pause(21, at(22), JobRecord.Pause.State.valueOf(state)));
+      assertThat(record.withPause(null).text()).isEqualTo(RECORD);
+    }
+    assertThat(new PauseSwitch(true, at(22), "ann", 21).applyTo(running, false).text())
+        .isEqualTo(paused + "HELD");
+    assertThat(JobRecord.parse(RECORD + "\npaused 21 22 HELD")).isEmpty();
+  }
+
+  @Test
+  void pauseAndPositionHaveTheirReleasedNamesAndTexts() {
+    assertThat(PauseSwitch.leaseOf("a")).isEqualTo("a/pause");
+    assertThat(JobPosition.leaseOf("a")).isEqualTo("a/position");
+    assertThat(switchOf("1 pause 5 Ann Lee")).hasValue(new PauseSwitch(true, at(5), "Ann Lee", 7));
+    assertThat(switchOf("1 resume 5")).hasValue(new PauseSwitch(false, at(5), "", 7));
+    for (String other : List.of("", "2 pause 5 a", "1 pause x a", "1 resume 5 a", "1 stop 5")) {
+      assertThat(switchOf(other)).isEmpty();
+    }
+    assertThat(JobRequest.parse("leasehold-job-request 2 remove"))
+        .hasValue(new JobRequest.Remove(false, true));
+    assertThat(JobRequest.parse("leasehold-job-request 2 remove force"))
+        .hasValue(new JobRequest.Remove(true, true));
+  }
+
+  private static Optional<PauseSwitch> switchOf(String text) {
+    return PauseSwitch.parse(
+        new SavedCheckpoint("a/pause", "leasehold-job-request " + text, 7, true));
+  }
+
+  @Test
   void otherTextsAreUnknown() {
     for (String text :
         List.of(
@@ -112,8 +151,9 @@ final class ReleasedJobFormatsTest {
     }
   }
 
-  @Test
-  void largestRecordFits() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void largestRecordFits(boolean paused) {
     Instant far = at(-Timetable.END.toEpochMilli());
     String text = "\t\uD800" + "請😀x".repeat(500);
     Open open = new Open(far, Integer.MAX_VALUE);
@@ -136,7 +176,7 @@ final class ReleasedJobFormatsTest {
             many,
             many,
             many,
-            new JobRecord.Pause(many, far, JobRecord.Pause.State.RESTORED));
+            paused ? new JobRecord.Pause(many, far, JobRecord.Pause.State.RESTORED) : null);
     assertThat(LeaseLimits.faultInCheckpoint(record.text())).isEmpty();
     assertThat(JobRecord.parse(record.text())).hasValue(record);
   }

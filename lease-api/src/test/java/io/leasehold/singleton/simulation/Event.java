@@ -44,6 +44,26 @@ sealed interface Event {
 
   record SkipRequested(Instant at, Instant tick) implements Event {}
 
+  /** An operator calls for a pause. */
+  record Pausing(Instant at) implements Event {}
+
+  /** That call has succeeded. */
+  record Paused(Instant at) implements Event {}
+
+  /** An operator calls for a resume. */
+  record Resuming(Instant at) implements Event {}
+
+  /**
+   * An attempt's first read has returned. Attempts are numbered, and their saves are their number
+   * times ten, plus a count.
+   *
+   * @param before the stored position at the call
+   */
+  record PositionRead(Instant at, long attempt, long before, long value) implements Event {}
+
+  /** An operator sees this position. */
+  record PositionShown(Instant at, long value) implements Event {}
+
   /** A request that was not accepted, or has no response yet. */
   record Rejected(Instant at) implements Event {}
 

@@ -28,5 +28,9 @@ enum Fault {
   UNAVAILABLE_STORE,
   RUN_REQUEST,
   SKIP_REQUEST,
-  REMOVE_REQUEST
+  REMOVE_REQUEST,
+  /** An operator pauses the job, and resumes it up to six periods later. */
+  PAUSE_REQUEST,
+  /** An attempt reads and saves the position, also after its end. */
+  POSITION_USE
 }

@@ -10,8 +10,11 @@ import io.leasehold.Lease;
 import io.leasehold.LeaseIndeterminateException;
 import io.leasehold.LeaseInspector;
 import io.leasehold.LeaseProvider;
+import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.SavedCheckpoint;
+import io.leasehold.internal.job.BriefHold;
+import io.leasehold.internal.job.JobRequest;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Optional;
@@ -48,8 +51,54 @@ final class FaultyStore {
                       inspector,
                       (method, it) ->
                           method.equals("findCheckpoint") ? completedStage(Optional.empty()) : it);
+              case LeaseInspector inspector when world.bug == PlantedBug.STALE_PAUSE ->
+                  mapResults(
+                      LeaseInspector.class,
+                      inspector,
+                      (method, it) ->
+                          method.equals("findCheckpoint")
+                              ? ((CompletionStage<?>) it)
+                                  .thenApply(saved ->
+                                      ((Optional<?>) saved)
+                                          .map(found -> maybeResumed((SavedCheckpoint) found)))
+                              : it);
+              case Lease lease when lease.settings().name().endsWith("/position") ->
+                  mapResults(
+                      Lease.class,
+                      lease,
+                      (method, it) ->
+                          it instanceof Checkpoint real && world.bug == PlantedBug.UNFENCED_POSITION
+                              ? unfenced(real, lease.settings())
+                              : method.equals("acquire") ? delayed((CompletionStage<?>) it) : it);
               default -> result;
             });
+  }
+
+  private SavedCheckpoint maybeResumed(SavedCheckpoint saved) {
+    return saved.name().endsWith("/pause") && world.random.nextBoolean()
+        ? new SavedCheckpoint(saved.name(), JobRequest.TAG + "1 resume 0", 1, false)
+        : saved;
+  }
+
+  private Checkpoint unfenced(Checkpoint real, LeaseSettings settings) {
+    return proxy(
+        Checkpoint.class,
+        (_, method, arguments) -> {
+          if (!method.getName().equals("saveAsync")) {
+            return forward(real, method, arguments);
+          }
+          Lease late = world.cluster.node("operator").lease(settings.withOwner("late"));
+          world.after(
+              world.upTo(world.period.multipliedBy(2)),
+              () -> {
+                var _ =
+                    BriefHold.of(
+                        late,
+                        world.period,
+                        it -> it.saveAsync((String) arguments[0]).thenApply(_ -> true));
+              });
+          return completedStage(null);
+        });
   }
 
   private static <T> T mapResults(Class<T> type, T target, BiFunction<String, Object, Object> map) {

@@ -99,11 +99,66 @@ final class HistoryCheck {
             Event.Exited _,
             Event.Disturbed _,
             Event.Removed _,
+            Event.Pausing _,
+            Event.Paused _,
+            Event.Resuming _,
+            Event.PositionRead _,
+            Event.PositionShown _,
             Event.Rejected _ -> {}
       }
     }
     checkCompleteness();
+    checkPauses();
+    checkPositions();
     return violations;
+  }
+
+  /** A confirmed pause lets each later run request start one attempt, and gives up no tick. */
+  private void checkPauses() {
+    boolean paused = false;
+    boolean removed = false;
+    List<Instant> requested = new ArrayList<>();
+    for (Event event : history) {
+      boolean holds = paused && !removed;
+      switch (event) {
+        case Event.Pausing _ -> {
+          requested.clear();
+          removed = false;
+        }
+        case Event.Paused _ -> paused = true;
+        case Event.Resuming _ -> paused = false;
+        // The removal of a job without a holder removes its pause.
+        case Event.Removed _ -> removed = true;
+        case Event.RunRequested request -> requested.add(request.tick());
+        case Event.Started start when holds ->
+            require(requested.remove(start.tick()), "started while paused", start);
+        case Event.Shown shown when holds ->
+            require(
+                !shown.failing()
+                    && !Set.of(Outcome.SKIPPED, Outcome.ABANDONED).contains(shown.last().outcome()),
+                "reported while paused",
+                shown);
+        default -> {}
+      }
+    }
+  }
+
+  /** After an attempt's first read, only it and its successors change the position. */
+  private void checkPositions() {
+    Event.PositionRead latest = new Event.PositionRead(Instant.MIN, 0, 0, 0);
+    long stored = 0;
+    for (Event event : history) {
+      if (event instanceof Event.PositionRead read) {
+        require(read.value() >= read.before(), "lost position", read);
+        latest = read.attempt() > latest.attempt() ? read : latest;
+      } else if (event instanceof Event.PositionShown(_, long value)) {
+        require(
+            value >= stored && (value == latest.value() || value / 10 >= latest.attempt()),
+            "stale position",
+            event);
+        stored = value;
+      }
+    }
   }
 
   private void checkStart(Event.Started start) {
@@ -156,13 +211,27 @@ final class HistoryCheck {
       }
       case SKIPPED, ABANDONED -> {
         require(shown.failing(), "not failing", shown);
-        if (isDisturbed(shown.saver(), shown.at())) {
-          unlogged.add(time);
-          checkReport(time, time, shown.at());
-        }
+        noteIfUnlogged(shown);
       }
-      case DISMISSED -> require(tick(time, shown.at()).dismissed, "false report", shown);
+      case DISMISSED -> {
+        if (ticks.containsKey(time) && ticks.get(time).dismissed) {
+          return;
+        }
+        require(
+            !world.atLeastOnce
+                && all(Event.Resuming.class).anyMatch(it -> !it.at().isAfter(shown.at())),
+            "false report",
+            shown);
+        noteIfUnlogged(shown);
+      }
       case FAILED, CANCELLED -> {}
+    }
+  }
+
+  private void noteIfUnlogged(Event.Shown shown) {
+    if (isDisturbed(shown.saver(), shown.at())) {
+      unlogged.add(shown.last().tick());
+      checkReport(shown.last().tick(), shown.last().tick(), shown.at());
     }
   }
 

@@ -1,5 +1,6 @@
 package io.leasehold.singleton.simulation;
 
+import io.leasehold.Checkpoint;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.singleton.Singleton;
@@ -93,6 +94,9 @@ final class Instance {
         world.upTo(
             world.strikes(Fault.SLOW_RUN, 15) ? world.period.multipliedBy(3) : world.usualRunMax());
     boolean fails = world.fails(this, tick, length);
+    if (world.strikes(Fault.POSITION_USE, 2)) {
+      usePosition(context.checkpoint(), ++world.attempts, length);
+    }
     CompletableFuture<Void> end = new CompletableFuture<>();
     var _ =
         timer.schedule(
@@ -108,6 +112,36 @@ final class Instance {
               }
             });
     return end;
+  }
+
+  /** The first use may come after a successor has started, and saves may come after the end. */
+  private void usePosition(Checkpoint position, long attempt, Duration length) {
+    Duration firstUse = world.upTo(length);
+    var _ = timer.schedule(firstUse, () -> readPosition(position, attempt));
+    for (int count = 1; count <= 3; count++) {
+      String text = Long.toString(attempt * 10 + count);
+      Runnable save =
+          () -> {
+            var _ = position.saveAsync(text).thenRun(world.operator::lookAtPosition);
+          };
+      var _ =
+          timer.schedule(
+              count == 3
+                  ? length.plus(world.upTo(world.period))
+                  : firstUse.plus(length.minus(firstUse).dividedBy(3 - count)),
+              save);
+    }
+  }
+
+  private void readPosition(Checkpoint position, long attempt) {
+    long before = world.operator.lookAtPosition();
+    var _ =
+        position
+            .readAsync()
+            .thenAccept(saved ->
+                world.history.add(
+                    new Event.PositionRead(
+                        world.now(), attempt, before, Operator.positionOf(saved))));
   }
 
   private boolean runsWithLease() {

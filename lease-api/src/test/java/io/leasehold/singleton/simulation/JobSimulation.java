@@ -49,9 +49,9 @@ final class JobSimulation {
   private static final Logger LOG = Logger.getLogger(Singleton.class.getName());
   private static final Pattern MISSED =
       Pattern.compile(
-          "(?:skipped|abandoned) (?:the tick of|.*? ticks from) (\\S+Z)(?: to (\\S+Z))?, because");
+          "(?:skipped|abandoned|dismissed) (?:the tick of|.*? ticks from) (\\S+Z)(?: to (\\S+Z))?, because");
   private static final List<Fault> REQUESTS =
-      List.of(Fault.RUN_REQUEST, Fault.SKIP_REQUEST, Fault.REMOVE_REQUEST);
+      List.of(Fault.RUN_REQUEST, Fault.SKIP_REQUEST, Fault.REMOVE_REQUEST, Fault.PAUSE_REQUEST);
   private static final List<Fault> AIMED =
       List.of(
           Fault.CRASH,
@@ -60,7 +60,8 @@ final class JobSimulation {
           Fault.GRACEFUL_STOP,
           Fault.STEP_DOWN,
           Fault.RUN_REQUEST,
-          Fault.SKIP_REQUEST);
+          Fault.SKIP_REQUEST,
+          Fault.PAUSE_REQUEST);
 
   final String name = "simulated";
   final boolean atLeastOnce;
@@ -74,6 +75,8 @@ final class JobSimulation {
   final Set<Fault> occurred = EnumSet.noneOf(Fault.class);
   final List<Instance> instances = new ArrayList<>();
   final InMemoryCluster cluster;
+  final Operator operator;
+  long attempts;
 
   private final VirtualTime time = new VirtualTime();
   private final Instant origin;
@@ -82,7 +85,6 @@ final class JobSimulation {
   private final Set<Fault> enabled = EnumSet.noneOf(Fault.class);
   private final Map<Instant, Fault> badTicks = new HashMap<>();
   private final List<SavedCheckpoint> records = new ArrayList<>();
-  private final Operator operator;
   private Optional<JobInfo.Result> shown = Optional.empty();
   private Instant downUntil = Instant.MIN;
   private Instant latestClock = Instant.MIN;
@@ -260,9 +262,9 @@ final class JobSimulation {
       case FAILING_HOST -> target.host.failingUntil = now().plus(length);
       case THROWING_CALENDAR ->
           target.breakCalendar(Collections.min(List.of(length, ofMinutes(20))));
-      case RUN_REQUEST, SKIP_REQUEST, REMOVE_REQUEST -> request(fault);
+      case RUN_REQUEST, SKIP_REQUEST, REMOVE_REQUEST, PAUSE_REQUEST -> request(fault);
       case FAILING_TICK, FATAL_TICK -> badTicks.put(target.host.schedule.after(now()), fault);
-      case SLOW_RUN, UNKNOWN_SAVE, UNAVAILABLE_STORE -> {} // These strike a call.
+      case SLOW_RUN, UNKNOWN_SAVE, UNAVAILABLE_STORE, POSITION_USE -> {} // These strike a call.
     }
   }
 
@@ -294,6 +296,8 @@ final class JobSimulation {
       operator.run();
     } else if (kind == Fault.SKIP_REQUEST) {
       operator.skip();
+    } else if (kind == Fault.PAUSE_REQUEST) {
+      operator.pause(upTo(period.multipliedBy(random.nextBoolean() ? 1 : 6)));
     } else if (now().isAfter(latestClock)) {
       operator.remove(); // It forgets the past ticks, so only correct clocks prevent a repeat.
     }

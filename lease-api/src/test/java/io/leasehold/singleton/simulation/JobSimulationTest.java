@@ -50,7 +50,9 @@ final class JobSimulationTest {
     "LOST_REPORT, true, lost",
     "WRONG_MODE, false, repeated",
     "WRONG_MODE, true, given up early",
-    "HIDDEN_REQUEST, true, lost request"
+    "HIDDEN_REQUEST, true, lost request",
+    "STALE_PAUSE, true, started while paused",
+    "UNFENCED_POSITION, false, stale position"
   })
   void plantedBugIsFound(PlantedBug bug, boolean atLeastOnce, String violation) {
     assertThat(

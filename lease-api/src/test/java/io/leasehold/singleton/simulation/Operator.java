@@ -1,7 +1,9 @@
 package io.leasehold.singleton.simulation;
 
+import io.leasehold.SavedCheckpoint;
 import io.leasehold.singleton.JobInfo;
 import io.leasehold.singleton.Jobs;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +17,7 @@ final class Operator {
   private final JobSimulation world;
   private final Jobs jobs;
   private boolean busy;
+  private boolean pausing;
 
   /** The place in the history of a removal after which the job has no new record yet, or -1. */
   private int removal = -1;
@@ -65,6 +68,48 @@ final class Operator {
           jobs.remove(world.name),
           (at, _) -> new Event.Removed(at, Instant.MAX));
     }
+  }
+
+  /** Unlike requests, this may overlap with other calls. */
+  void pause(Duration length) {
+    if (pausing) {
+      return;
+    }
+    pausing = true;
+    world.history.add(new Event.Pausing(world.now()));
+    var _ =
+        jobs.pause(world.name, "ann")
+            .whenComplete((_, failure) -> {
+              if (failure == null) {
+                world.occurred.add(Fault.PAUSE_REQUEST);
+                world.history.add(new Event.Paused(world.now()));
+              }
+              world.after(length, this::resume);
+            });
+  }
+
+  private void resume() {
+    world.history.add(new Event.Resuming(world.now()));
+    var _ = jobs.resume(world.name).whenComplete((_, _) -> pausing = false);
+  }
+
+  /** Returns the stored position, or 0, and adds it to the history. */
+  long lookAtPosition() {
+    long value =
+        positionOf(
+            world
+                .cluster
+                .node("operator")
+                .inspector()
+                .findCheckpoint(world.name + "/position")
+                .toCompletableFuture()
+                .resultNow());
+    world.history.add(new Event.PositionShown(world.now(), value));
+    return value;
+  }
+
+  static long positionOf(Optional<SavedCheckpoint> saved) {
+    return saved.map(it -> Long.parseLong(it.text())).orElse(0L);
   }
 
   boolean isRemoving() {

@@ -16,5 +16,9 @@ enum PlantedBug {
   /** One instance has the other mode. */
   WRONG_MODE,
   /** The holder cannot see an operator's request. */
-  HIDDEN_REQUEST
+  HIDDEN_REQUEST,
+  /** A holder sometimes reads an earlier resume instead of the pause. */
+  STALE_PAUSE,
+  /** The store applies a save of the position later, even after another grant. */
+  UNFENCED_POSITION
 }
