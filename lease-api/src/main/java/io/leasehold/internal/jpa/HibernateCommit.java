@@ -16,10 +16,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  *
  * <p>Load this class only if Hibernate and spring-orm are present.
  */
-public record HibernateCommit(Transaction transaction) {
+record HibernateCommit(Transaction transaction) {
 
   /** Finds the transaction that has just begun. Empty for another provider, or several contexts. */
-  public static Optional<HibernateCommit> current() {
+  static Optional<HibernateCommit> current() {
     List<EntityManagerHolder> contexts =
         TransactionSynchronizationManager.getResourceMap().values().stream()
             .filter(EntityManagerHolder.class::isInstance)
