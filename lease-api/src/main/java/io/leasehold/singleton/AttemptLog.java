@@ -28,12 +28,12 @@ final class AttemptLog {
 
   private final boolean requested;
 
-  AttemptLog(ScheduledJob owner, Instant tick) {
+  AttemptLog(ScheduledJob owner, JobRecord started) {
     this.owner = owner;
     this.job = owner.start;
     this.log = job.plan().log();
-    this.tick = tick;
-    this.started = job.status().record().orElseThrow();
+    this.tick = started.runningTick().orElseThrow();
+    this.started = started;
     this.requested = started.running() != null && started.running().requested();
   }
 

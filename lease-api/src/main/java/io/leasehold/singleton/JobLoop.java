@@ -350,7 +350,7 @@ final class JobLoop implements Work {
     saving = null;
     save.change().reports().forEach(job.plan().log()::report);
     if (begins && mayRun(next)) {
-      run(next.runningTick().orElseThrow());
+      run(next);
     }
     return true;
   }
@@ -372,8 +372,8 @@ final class JobLoop implements Work {
         && tenure.isHeld();
   }
 
-  private void run(Instant tick) {
-    running = new TickObserver(owner, tenure, tick, this::resume);
+  private void run(JobRecord started) {
+    running = new TickObserver(owner, tenure, started, this::resume);
     job.status().setUnsaved(null);
     running.start(tenure);
     pollRun();

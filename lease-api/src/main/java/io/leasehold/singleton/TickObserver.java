@@ -1,6 +1,7 @@
 package io.leasehold.singleton;
 
 import io.leasehold.internal.job.JobPosition;
+import io.leasehold.internal.job.JobRecord;
 import io.leasehold.internal.job.JobRecord.Outcome;
 import io.leasehold.internal.job.JobRules.Report;
 import io.leasehold.internal.job.JobStart;
@@ -25,10 +26,11 @@ final class TickObserver implements TaskRun.Observer {
 
   record Result(Outcome outcome, String error) {}
 
-  TickObserver(ScheduledJob owner, Tenure tenure, Instant tick, Runnable wake) {
+  TickObserver(ScheduledJob owner, Tenure tenure, JobRecord started, Runnable wake) {
+    Instant tick = started.runningTick().orElseThrow();
     JobStart job = owner.start;
     this.parts = owner.parts;
-    this.attempt = new AttemptLog(owner, tick);
+    this.attempt = new AttemptLog(owner, started);
     var position = new JobPosition(job.provider(), job.settings(), tenure.token, tenure::isHeld);
     this.run =
         new TaskRun(

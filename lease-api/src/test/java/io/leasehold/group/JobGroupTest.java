@@ -12,6 +12,7 @@ import io.leasehold.LeaseEvent;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
 import io.leasehold.partition.Partitions;
+import io.leasehold.singleton.Jobs;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.LocalTime;
@@ -339,6 +340,41 @@ final class JobGroupTest extends GroupTestBase {
     assertThat(retired).isCompleted();
     advanceTo(200);
     assertThat(checkpoint(key)).isEmpty();
+    table.forEach(it -> assertComplete(it.id()));
+  }
+
+  @Test
+  void retireDeletesThePauseAndThePositionToo() {
+    addTenants(2);
+    JobGroup group = builder("a").startAsync((_, context) -> context.checkpoint().saveAsync("7"));
+    advanceTo(65);
+    var _ = Jobs.of(observer).pause(name + "/t0", "ann");
+    advanceTo(70);
+    List<String> state = List.of("t0", "t0/pause", "t0/position");
+    assertThat(state).allMatch(it -> checkpoint(it).isPresent());
+
+    table.removeFirst();
+    assertThat(group.retire("t0")).isCompleted();
+
+    assertThat(state).allMatch(it -> checkpoint(it).isEmpty());
+    assertThat(checkpoint("t1/position")).isPresent();
+  }
+
+  @Test
+  void pausedKeysStayPausedThroughAMoveAndCatchUpAtTheirResume() {
+    addTenants(20);
+    JobGroup first = start("a");
+    advanceTo(65);
+    var _ = Jobs.of(observer).pauseAll(name + "/", "ann");
+    advanceTo(70);
+    start("b");
+    first.close();
+    advanceTo(250);
+    assertThat(started).hasSize(20);
+
+    var _ = Jobs.of(observer).resumeAll(name + "/");
+    advanceTo(260);
+
     table.forEach(it -> assertComplete(it.id()));
   }
 
