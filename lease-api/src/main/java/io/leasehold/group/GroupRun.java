@@ -1,7 +1,6 @@
 package io.leasehold.group;
 
 import io.leasehold.Subscription;
-import io.leasehold.group.Listing.Entry;
 import io.leasehold.internal.concurrent.EventQueue;
 import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.internal.concurrent.RunningRecipe;
@@ -127,9 +126,9 @@ final class GroupRun<T> implements RunningRecipe {
 
     /** A job with a new schedule is replaced. Its successor waits for any running tick. */
     void update() {
-      Map<String, Entry<T>> wanted = reader.listing.of(partition);
+      Map<String, Listing.Entry<T>> wanted = reader.listing.of(partition);
       for (KeyJob<T> running : List.copyOf(jobs.values())) {
-        Entry<T> entry = wanted.get(running.key);
+        Listing.Entry<T> entry = wanted.get(running.key);
         if (entry != null && entry.revision() == running.entry.revision()) {
           running.entry = entry;
         } else {
@@ -144,7 +143,7 @@ final class GroupRun<T> implements RunningRecipe {
       });
     }
 
-    private void start(String key, Entry<T> entry) {
+    private void start(String key, Listing.Entry<T> entry) {
       try {
         KeyJob<T> next = new KeyJob<>(key, entry, plan, random.split(), reader, log);
         live.add(next); // first, because its tick may close the group immediately

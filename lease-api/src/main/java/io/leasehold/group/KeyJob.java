@@ -1,6 +1,5 @@
 package io.leasehold.group;
 
-import io.leasehold.group.Listing.Entry;
 import io.leasehold.internal.job.GroupKey;
 import io.leasehold.singleton.Singleton;
 import java.time.Duration;
@@ -15,7 +14,7 @@ final class KeyJob<T> implements GroupKey {
   final Singleton job;
 
   /** The latest entry with the revision of the first. */
-  volatile Entry<T> entry;
+  volatile Listing.Entry<T> entry;
 
   private final String group;
   private final SourceReader<T> reader;
@@ -23,7 +22,7 @@ final class KeyJob<T> implements GroupKey {
 
   KeyJob(
       String key,
-      Entry<T> first,
+      Listing.Entry<T> first,
       GroupPlan<T> plan,
       RandomGenerator random,
       SourceReader<T> reader,

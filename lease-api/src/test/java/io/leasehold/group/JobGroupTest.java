@@ -145,7 +145,8 @@ final class JobGroupTest extends GroupTestBase {
     advanceTo(5);
     AtomicInteger read = new AtomicInteger();
     sources.put(
-        "a", () -> Stream.generate(() -> new Tenant("x" + read.incrementAndGet()))::iterator);
+        "a",
+        () -> () -> Stream.generate(() -> new Tenant("x" + read.incrementAndGet())).iterator());
 
     assertFails(group.refresh(), "more than 20000 keys");
     advanceTo(65);
