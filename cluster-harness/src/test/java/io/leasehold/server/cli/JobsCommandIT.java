@@ -163,7 +163,8 @@ final class JobsCommandIT {
     Responses.await(position.release());
     assertThat(succeed("jobs", "remove", "bill"))
         .contains("Removed its pause", "Kept its position");
-    assertThat(succeed("jobs", "remove", "bill", "--position")).contains("Deleted its position");
+    assertThat(succeed("jobs", "remove", "bill", "--position"))
+        .isEqualTo("Job \"bill\" has no record.\nDeleted its position.\n");
     assertThat(Responses.await(cluster.node("n1").inspector().listCheckpoints("", "", 9)))
         .isEmpty();
   }

@@ -70,7 +70,7 @@ abstract sealed class JobChange implements Callable<Integer> {
     String job = Quoted.text(name);
     String dropped = result.dropped().map(it -> "Dropped the pending " + it + ".\n").orElse("");
     if (result.done()) {
-      return dropped + "Removed the record of job " + job + ".\n";
+      return dropped; // The notes say what was removed.
     }
     return dropped
         + "Stored a %s for job %s. ".formatted(result.request(), job)
@@ -139,19 +139,22 @@ abstract sealed class JobChange implements Callable<Integer> {
 
     @Override
     Result change(ClientPortConnection connection, String job) {
+      var record = connection.inspector().findCheckpoint(job);
       var pause = connection.inspector().findCheckpoint(PauseSwitch.leaseOf(job));
       var saved = connection.inspector().findCheckpoint(JobPosition.leaseOf(job));
       boolean paused =
           await(pause).flatMap(PauseSwitch::parse).filter(PauseSwitch::paused).isPresent();
       boolean hasPosition =
           await(saved).filter(it -> !it.text().startsWith(JobRecord.TAG)).isPresent();
+      String removed =
+          await(record).isPresent() ? "Removed the record of job %s.\n" : "Job %s has no record.\n";
       Jobs jobs = connection.jobs();
       Jobs.Removal removal =
           await(
               position
                   ? jobs.removeWithPosition(job, force)
                   : force ? jobs.forceRemove(job) : jobs.remove(job));
-      String notes = "";
+      String notes = removal.done() ? removed.formatted(Quoted.text(job)) : "";
       if (paused) {
         notes += removal.done() ? "Removed its pause.\n" : "It stays paused.\n";
       }
