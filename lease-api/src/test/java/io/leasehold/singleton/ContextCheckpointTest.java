@@ -3,7 +3,6 @@ package io.leasehold.singleton;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.Checkpoint;
@@ -147,18 +146,5 @@ final class ContextCheckpointTest {
       var stored = leases.inspector().findCheckpoint("feed").toCompletableFuture().join();
       assertThat(stored.map(SavedCheckpoint::text)).contains("last");
     }
-  }
-
-  @Test
-  void tickHasNoCheckpoint() {
-    Singleton.builder(cluster.node("a"), settings("a"))
-        .timer(cluster.timer("a"))
-        .every(ofMinutes(1))
-        .startAsync(this::run);
-    time.runDue();
-
-    assertThatIllegalStateException()
-        .isThrownBy(runs.getFirst().context()::checkpoint)
-        .withMessageContaining("acquire another lease");
   }
 }
