@@ -95,6 +95,7 @@ final class Candidacy implements RunningRecipe {
 
   private String abortReason = "";
   private boolean grantSeen;
+  private boolean inGrace;
   private boolean withholdsRelease;
   private long attempts;
   private long lostToken = -1;
@@ -349,12 +350,15 @@ final class Candidacy implements RunningRecipe {
       release();
     } else if (current == null || state != State.RUNNING) {
       return;
-    } else if (current.tenure.finishing) {
+    } else if (inGrace) {
       if (grace.isZero()) {
         endGrace(current, cause);
       }
     } else if (!current.tenure.isHeld()) {
       abort(current, current.tenure.explainLoss(), "");
+    } else if (stop.deadline() == Stop.Deadline.NEVER) {
+      current.tenure.finishing = true;
+      current.work.finish();
     } else if (grace.isZero()) {
       abort(
           current, cause, isAbandoned() ? "" : "; set shutdownGrace to let a running tick finish");
@@ -365,6 +369,7 @@ final class Candidacy implements RunningRecipe {
 
   private void beginGrace(Held current, String cause, Duration grace) {
     inState = Duration.ZERO;
+    inGrace = true;
     current.tenure.finishing = true;
     try {
       listener.cancelled(
@@ -411,6 +416,7 @@ final class Candidacy implements RunningRecipe {
     waiting = next == State.COMPETING;
     inState = Duration.ZERO;
     grantSeen = false;
+    inGrace = false;
     acquiring = null;
     alarm.cancel();
   }
@@ -430,7 +436,7 @@ final class Candidacy implements RunningRecipe {
       } else if (!current.tenure.isHeld()) {
         // No loss is reported if another handle has released the lease, or a closing provider.
         abort(current, current.tenure.explainLoss(), "");
-      } else if (current.tenure.finishing && elapsed.compareTo(parts.grace().length()) > 0) {
+      } else if (inGrace && elapsed.compareTo(parts.grace().length()) > 0) {
         graceElapsed(current);
       }
     } else if (state == State.COMPETING
@@ -593,7 +599,9 @@ final class Candidacy implements RunningRecipe {
       rest = parts.retryDelay().next();
     }
     try {
-      listener.ended(cancelled, end.failure());
+      if (!end.moves() || end.failure() != null) { // A job has logged why it moves.
+        listener.ended(cancelled, end.failure());
+      }
       if (!cancelled) {
         countOutcome(end.failure());
       }

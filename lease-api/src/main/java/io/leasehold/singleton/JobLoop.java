@@ -16,6 +16,7 @@ import io.leasehold.internal.job.JobRules;
 import io.leasehold.internal.job.JobRules.Change;
 import io.leasehold.internal.job.JobStart;
 import io.leasehold.internal.job.JobStatus;
+import io.leasehold.internal.job.PauseSwitch;
 import io.leasehold.internal.job.StoreCall;
 import io.leasehold.internal.job.TickSlots;
 import io.leasehold.internal.job.Timetable;
@@ -220,6 +221,9 @@ final class JobLoop implements Work {
     if (saved == null || !requests.poll()) {
       return;
     }
+    if (saved.isEmpty() && !owner.mayCreateRecord(wake)) {
+      return;
+    }
     JobRecord stored = saved.flatMap(it -> JobRecord.parse(it.text())).orElse(null);
     if (saved.isPresent() && stored == null) {
       rejectUnknown(saved.get());
@@ -232,6 +236,10 @@ final class JobLoop implements Work {
             : job.status().withUnsavedEnd(stored, saved.orElseThrow().fencingToken());
     boolean restored = saved.filter(SavedCheckpoint::restored).isPresent();
     Change change = rules.adopt(found, restored, now, job.jitter());
+    Optional<PauseSwitch> pause = requests.pause();
+    if (pause.isPresent()) {
+      change = change.then(rules.afterResume(change.record(), pause.get(), now));
+    }
     if (change.record().equals(stored) && !restored) {
       recorded(change.record());
       wake();
@@ -259,6 +267,11 @@ final class JobLoop implements Work {
   }
 
   private void decide(JobRecord stored, Instant now) {
+    Optional<PauseSwitch> pause = requests.pause().filter(it -> !it.isConfirmedBy(stored));
+    if (pause.isPresent()) {
+      save(rules.follow(stored, pause.get(), now));
+      return;
+    }
     requests.deleteIfUsed(stored.acknowledged(), now);
     Optional<JobRequest> request = requests.pending(stored.acknowledged());
     if (request.isPresent()) {
@@ -337,7 +350,7 @@ final class JobLoop implements Work {
     saving = null;
     save.change().reports().forEach(job.plan().log()::report);
     if (begins && mayRun(next)) {
-      run(next.runningTick().orElseThrow());
+      run(next);
     }
     return true;
   }
@@ -359,8 +372,8 @@ final class JobLoop implements Work {
         && tenure.isHeld();
   }
 
-  private void run(Instant tick) {
-    running = new TickObserver(owner.parts, job, tenure, tick, this::resume);
+  private void run(JobRecord started) {
+    running = new TickObserver(owner, tenure, started, this::resume);
     job.status().setUnsaved(null);
     running.start(tenure);
     pollRun();

@@ -1,9 +1,13 @@
 package io.leasehold.singleton;
 
+import io.leasehold.internal.job.JobPosition;
+import io.leasehold.internal.job.JobRecord;
 import io.leasehold.internal.job.JobRecord.Outcome;
+import io.leasehold.internal.job.JobRules.Report;
 import io.leasehold.internal.job.JobStart;
 import io.leasehold.internal.job.TickLog;
 import io.leasehold.time.Ticker;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +18,7 @@ final class TickObserver implements TaskRun.Observer {
   final TaskRun run;
   private final SingletonParts parts;
   private final TickLog log;
+  private final AttemptLog attempt;
   private final Runnable wake;
   private final Ticker ticker;
   private final long startNanos;
@@ -21,11 +26,19 @@ final class TickObserver implements TaskRun.Observer {
 
   record Result(Outcome outcome, String error) {}
 
-  TickObserver(SingletonParts parts, JobStart job, Tenure tenure, Instant tick, Runnable wake) {
+  TickObserver(ScheduledJob owner, Tenure tenure, JobRecord started, Runnable wake) {
+    Instant tick = started.runningTick().orElseThrow();
+    JobStart job = owner.start;
+    this.parts = owner.parts;
+    this.attempt = new AttemptLog(owner, started);
+    var position = new JobPosition(job.provider(), job.settings(), tenure.token, tenure::isHeld);
     this.run =
         new TaskRun(
-            parts.task(), tenure, new TaskRun.Tick(tick, job.plan().timeout()), job.timer(), this);
-    this.parts = parts;
+            parts.task(),
+            tenure,
+            new TaskRun.Tick(tick, job.plan().timeout(), position),
+            job.timer(),
+            this);
     this.log = job.plan().log();
     this.wake = wake;
     this.ticker = job.timer() instanceof Ticker virtual ? virtual : System::nanoTime;
@@ -48,7 +61,14 @@ final class TickObserver implements TaskRun.Observer {
     if (run.hasTimedOut()) {
       parts.counts().failed();
     }
-    log.cancelled(run.tickTime(), reason);
+    if (movesByChoice()) {
+      log.report(
+          new Report(
+              Level.INFO,
+              "stops its tick of " + run.tickTime() + ", which the next holder continues"));
+    } else if (!run.hasTimedOut() || !attempt.repeats(reason)) {
+      log.cancelled(run.tickTime(), reason);
+    }
   }
 
   @Override
@@ -59,6 +79,16 @@ final class TickObserver implements TaskRun.Observer {
     } else {
       parts.listener().stuck(ttl);
     }
+  }
+
+  /** These options ask for a long tick to end its step at a stop, and to continue elsewhere. */
+  private boolean movesByChoice() {
+    return log.atLeastOnce()
+        && parts.grace().length().isZero()
+        && parts.task() instanceof Task.Blocking
+        && !run.isInterruptible()
+        && !run.hasTimedOut()
+        && run.isHeld();
   }
 
   /** Returns null while the task runs. */
@@ -78,7 +108,9 @@ final class TickObserver implements TaskRun.Observer {
     parts.counts().finished(ticker.nanos() - startNanos);
     try {
       if (failure != null) {
-        log.failed(run.tickTime(), failure);
+        attempt.failed(failure, aborted);
+      } else if (aborted == null) {
+        attempt.succeeded();
       }
     } finally {
       run.close();
