@@ -34,9 +34,6 @@ record ReportData(
     ReportSeries series,
     List<ViolationCard> violations) {
 
-  /** More distant evidence, such as the grant of a long hold, would make a violation too small. */
-  private static final long EVIDENCE_NANOS = 6_000_000_000L;
-
   private static final long MARGIN_NANOS_MIN = 200_000_000L;
   private static final int AROUND_MAX = 40;
 
@@ -76,9 +73,9 @@ record ReportData(
       String means) {}
 
   /**
-   * A violation, and the period that its card and the timeline show.
+   * A violation, and the period of all its evidence, which its card and the timeline show.
    *
-   * @param around the calls of its lease that are nearest to it
+   * @param around the calls of its lease that are nearest to it or to its evidence
    */
   record ViolationCard(
       String rule,
@@ -227,7 +224,6 @@ record ReportData(
     long at = violation.at();
     LongSummaryStatistics instants =
         violation.evidence().stream()
-            .filter(cited -> distance(at, cited.from(), cited.to()) < EVIDENCE_NANOS)
             .flatMapToLong(cited -> LongStream.of(cited.from(), cited.to()))
             .filter(instant -> instant != Call.NEVER)
             .summaryStatistics();
@@ -247,14 +243,20 @@ record ReportData(
         history.leases().stream()
             .filter(lease -> lease.name().equals(violation.lease()))
             .flatMap(lease -> lease.callsBetween(from, to))
-            .sorted(comparingLong(call -> distance(at, call.invokedAt(), call.returnedAt())))
+            .sorted(comparingLong(call -> distance(violation, call)))
             .limit(AROUND_MAX)
             .map(call -> bar(call, history.endedAt()))
             .toList());
   }
 
-  private static long distance(long instant, long from, long to) {
-    return Math.abs(instant - Math.min(Math.max(instant, from), to));
+  private static long distance(Violation violation, Call call) {
+    return violation.evidence().stream()
+        .mapToLong(cited -> distance(cited.from(), call))
+        .reduce(distance(violation.at(), call), Math::min);
+  }
+
+  private static long distance(long instant, Call call) {
+    return Math.abs(instant - Math.min(Math.max(instant, call.invokedAt()), call.returnedAt()));
   }
 
   private static CallBar bar(Call call, long end) {

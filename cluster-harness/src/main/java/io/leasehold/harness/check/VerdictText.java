@@ -51,23 +51,28 @@ final class VerdictText {
 
   /** Returns the size of a run's cluster, such as "3 members, 1 client". */
   static String cluster(HistoryHeader header) {
-    int members = header.members().size();
-    int clients = header.clients().size();
-    return members
-        + (members == 1 ? " member, " : " members, ")
-        + clients
-        + (clients == 1 ? " client" : " clients");
+    return counted(header.members().size(), "member")
+        + ", "
+        + counted(header.clients().size(), "client");
+  }
+
+  private static String counted(long number, String noun) {
+    return String.format(Locale.ROOT, "%,d %s%s", number, noun, number == 1 ? "" : "s");
+  }
+
+  private static String faults(Totals totals) {
+    return counted(totals.injectedFaults(), "fault")
+        + " of "
+        + counted(totals.byKind().size(), "kind");
   }
 
   private String summary() {
     Totals totals = verdict.totals();
-    return String.format(
-        Locale.ROOT,
-        "%,d operations checked under %,d faults of %d kinds%s",
-        totals.calls(),
-        totals.injectedFaults(),
-        totals.byKind().size(),
-        totals.byKind().isEmpty() ? "" : " (" + numbers(totals.byKind()) + ")");
+    return "%s checked under %s%s"
+        .formatted(
+            counted(totals.calls(), "operation"),
+            faults(totals),
+            totals.byKind().isEmpty() ? "" : " (" + numbers(totals.byKind()) + ")");
   }
 
   private static String numbers(Map<String, Long> byKind) {
@@ -107,14 +112,10 @@ final class VerdictText {
     if (history.header().notes().containsKey(HistoryHeader.HTTP_NOTE)) {
       out.println(HttpProgress.summary(history));
     }
-    out.printf(
-        Locale.ROOT,
-        "%,d faults of %d kinds%s%n",
-        totals.injectedFaults(),
-        totals.byKind().size(),
-        totals.stalls() == 0
-            ? ""
-            : "; " + totals.stalls() + " host stalls, during which delays are tolerated");
+    String stalls = counted(totals.stalls(), "host stall");
+    out.println(
+        faults(totals)
+            + (totals.stalls() == 0 ? "" : "; " + stalls + ", during which delays are tolerated"));
     totals
         .missed()
         .forEach((what, times) -> out.printf(Locale.ROOT, "NOT INJECTED %,dx %s%n", times, what));

@@ -7,6 +7,8 @@
   const nodeColor = (node) => color("--node" + node);
   const clamp = (value, low, high) => Math.max(low, Math.min(value, high));
   const count = (number) => number.toLocaleString("en-US");
+  const plural = (number, one, many = one + "s") => (number === 1 ? one : many);
+  const counted = (number, noun) => `${count(number)} ${plural(number, noun)}`;
   const seconds = (nanos, digits = 2) => (nanos / 1e9).toFixed(digits) + " s";
   const micros = (value) =>
     value < 0 ? "" : value < 1000 ? value + " µs" : value < 1e6 ? (value / 1e3).toFixed(1) + " ms" : (value / 1e6).toFixed(2) + " s";
@@ -35,9 +37,9 @@
 
   const totals = data.totals;
   document.title = `Leasehold report, seed ${data.seed}`;
-  byId("title").textContent = `Seed ${data.seed}: ${count(totals.calls)} calls under ${totals.injectedFaults} faults`;
+  byId("title").textContent = `Seed ${data.seed}: ${counted(totals.calls, "call")} under ${counted(totals.injectedFaults, "fault")}`;
   byId("subtitle").textContent =
-    `${data.cluster}, ${totals.leases} leases, ${seconds(data.endedAt, 1)}${data.started ? ", started " + data.started : ""}`;
+    `${data.cluster}, ${counted(totals.leases, "lease")}, ${seconds(data.endedAt, 1)}${data.started ? ", started " + data.started : ""}`;
   byId("badge").append(element("b", data.badge.headline), ...data.badge.remarks.map((remark) => element("small", remark)));
   byId("badge").classList.add(data.badge.tone);
   byId("gaps-card").hidden = data.gaps.length === 0;
@@ -48,20 +50,21 @@
 
   const violated = brokenRules.reduce((sum, rule) => sum + rule.broken, 0);
   const missed = Object.values(totals.missed).reduce((sum, times) => sum + times, 0);
+  const tally = (number, noun, rest = "", className = "") => [count(number), plural(number, noun) + rest, className];
   for (const [value, label, className] of [
-    [count(totals.calls), "calls checked"],
-    [count(totals.samples), "samples of checkAlive"],
-    [count(totals.holds), `holds of ${totals.leases} leases`],
-    [count(totals.losses), "losses reported"],
-    [`${totals.injectedFaults}`, `faults of ${Object.keys(totals.byKind).length} kinds`],
+    tally(totals.calls, "call", " checked"),
+    tally(totals.samples, "sample", " of checkAlive"),
+    tally(totals.holds, "hold", " of " + counted(totals.leases, "lease")),
+    [count(totals.losses), plural(totals.losses, "loss", "losses") + " reported"],
+    tally(totals.injectedFaults, "fault", " of " + counted(Object.keys(totals.byKind).length, "kind")),
     [seconds(totals.outageNanos, 1), `longest outage, from ${seconds(totals.outageFrom, 1)}`],
-    [count(totals.unknown), "calls with an unknown outcome"],
-    [count(violated), "violations", violated ? data.badge.tone : ""],
+    tally(totals.unknown, "call", " with an unknown outcome"),
+    tally(violated, "violation", "", violated ? data.badge.tone : ""),
     ...(betweenNanos ? [[seconds(freeNanos, 1), `free of faults, of ${seconds(betweenNanos, 1)} between faults`]] : []),
-    ...(totals.checkpointSaves ? [[count(totals.checkpointSaves), "checkpoints saved"]] : []),
-    ...(totals.taskRuns ? [[count(totals.taskRuns), "singleton task runs"]] : []),
-    ...(totals.stalls ? [[count(totals.stalls), "host stalls", "warn"]] : []),
-    ...(missed ? [[count(missed), "faults that could not be injected", "warn"]] : []),
+    ...(totals.checkpointSaves ? [tally(totals.checkpointSaves, "checkpoint", " saved")] : []),
+    ...(totals.taskRuns ? [tally(totals.taskRuns, "singleton task run")] : []),
+    ...(totals.stalls ? [tally(totals.stalls, "host stall", "", "warn")] : []),
+    ...(missed ? [tally(missed, "fault", " that could not be injected", "warn")] : []),
   ]) {
     const tile = element("div", undefined, "tile " + (className || ""));
     tile.append(element("b", value), element("span", label));
@@ -100,7 +103,7 @@
 
   /* ---- violations ---- */
 
-  const kinds = { granted: "--good", released: "--n0", refused: "--refused", unknown: "--unknown", failed: "--bad" };
+  const kinds = { granted: "--good", released: "--text", refused: "--refused", unknown: "--unknown", failed: "--bad" };
   const shownPerRule = 8;
 
   /** The timeline around a violation, with thick bars for holds and thin bars for calls. */
@@ -130,12 +133,18 @@
       }
       const mark = element("u");
       mark.style.left = left(violation.at) + "%";
-      track.append(mark);
+      track.prepend(mark);
       box.append(element("span", handle), track);
     }
     const axis = element("div", undefined, "bar-axis");
     axis.append(element("span", seconds(from, 3)), element("span", seconds(to, 3)));
-    box.append(axis, element("p", "thick: held; thin: calls (granted, released, refused, unknown)", "muted"));
+    const key = element("div", undefined, "legend");
+    legend(key, [
+      ...data.nodes.flatMap((node, index) => (holds.some((hold) => hold.node === index) ? [["held by " + node, "--node" + index, "hold"]] : [])),
+      ...Object.entries(kinds).map(([kind, name]) => [kind, name, "call"]),
+      ["violation", "--bad", "instant"],
+    ]);
+    box.append(axis, key);
     return box;
   }
 
@@ -217,15 +226,15 @@
     return ticks;
   }
 
-  function legend(id, entries) {
-    byId(id).replaceChildren(
-      ...entries.map(([label, background]) => {
-        const entry = element("span");
-        const swatch = element("i");
-        swatch.style.background = background;
-        entry.append(swatch, label);
-        return entry;
-      }));
+  /** Fills a colour key. Each entry has a label, the name of its colour, and optionally a shape. */
+  function legend(key, entries) {
+    for (const [label, name, shape] of entries) {
+      const entry = element("span");
+      const swatch = element("i", undefined, shape);
+      swatch.style.background = `var(${name})`;
+      entry.append(swatch, label);
+      key.append(entry);
+    }
   }
 
   const LEFT = 24;
@@ -235,7 +244,7 @@
   let from = 0;
   let to = end;
   let hits = [];
-  /** The violation that the user has chosen: the index of its lanes, and its evidence. */
+  /** The violation that the user has chosen, the index of its lanes, and the rows below them. */
   let revealed = null;
 
   /** The labels have a canvas of their own, which stays in sight while the lanes scroll. */
@@ -278,7 +287,7 @@
 
   /** Returns the top of a lease's lanes by its index, and that of the nodes' lanes for -1. */
   function lanesTop(group) {
-    const evidenceRows = revealed && group > revealed.group ? revealed.evidence.length : 0;
+    const evidenceRows = revealed && group > revealed.group ? revealed.rows.length : 0;
     return faultsTop + (faultRows.length + evidenceRows) * rowHeight + titleHeight + (group + 1) * (lanesHeight + titleHeight);
   }
 
@@ -300,8 +309,8 @@
     drawFaults(pen, x, bottom);
     drawNodes(pen, x);
     data.leases.forEach((lease, index) => drawLease(pen, x, lease, lanesTop(index)));
-    drawEvidence(pen, x);
     drawViolations(pen, x, bottom);
+    drawEvidence(pen, x);
     pen.restore();
     labels(pen, x, write);
   }
@@ -312,6 +321,9 @@
   }
 
   const isShown = (period) => period.to >= from && period.from <= to;
+  const isDimmed = (violation) => revealed !== null && violation !== revealed.violation;
+  /** The chosen one comes first, so that no other label displaces its own. */
+  const shownViolations = () => data.violations.filter(({ at }) => at >= from && at <= to).sort((a, b) => isDimmed(a) - isDimmed(b));
   const evidenceTop = (index) => lanesTop(revealed.group) + lanesHeight + 2 + index * rowHeight;
 
   /** Draws all text last, so that nothing covers it. */
@@ -327,26 +339,25 @@
       const fits = left + pen.measureText(faultLabel(fault)).width <= x(faults[index + 1]?.from ?? Infinity);
       if (isShown(fault) && fits) write(faultLabel(fault), left, faultsTop + row * rowHeight + 13, "left", color("--warn"));
     }));
-    revealed?.evidence.forEach((evidence, index) => {
-      const label = evidence.role + (evidence.node ? ": " + evidence.node : "");
-      if (isShown(evidence)) write(label, Math.max(x(evidence.from), LEFT), evidenceTop(index) + 13, "left", color("--text"));
+    revealed?.rows.forEach((row, index) => {
+      if (isShown(row)) write(row.label, Math.max(x(row.from), LEFT), evidenceTop(index) + 13, "left", color(row.color));
     });
     pen.font = "bold " + pen.font;
-    for (const { rule, at } of data.violations) if (at >= from && at <= to) write(rule, x(at), 9, "center", color("--bad"));
+    for (const violation of shownViolations()) write(violation.rule, x(violation.at), 9, "center", color(isDimmed(violation) ? "--muted" : "--bad"));
   }
 
   /** Draws a period as a thin bar, with room for its label below. */
   function drawPeriod(pen, x, period, top, fill, text) {
     const left = x(Math.max(period.from, from));
-    const wide = Math.max(2, x(Math.min(period.to, to)) - left);
+    const wide = Math.max(6, x(Math.min(period.to, to)) - left);
     pen.fillStyle = fill;
     pen.fillRect(left, top, wide, 3);
     hit(left - 3, top - 2, wide + 6, rowHeight, text);
   }
 
   function drawEvidence(pen, x) {
-    revealed?.evidence.forEach((evidence, index) => {
-      if (isShown(evidence)) drawPeriod(pen, x, evidence, evidenceTop(index), color("--text"), `${evidence.role}\n${evidence.text}`);
+    revealed?.rows.forEach((row, index) => {
+      if (isShown(row)) drawPeriod(pen, x, row, evidenceTop(index), color(row.color), row.text);
     });
   }
 
@@ -381,7 +392,7 @@
       const left = x(span.from);
       const wide = Math.max(2, x(span.to) - left);
       const top = lanesTop(-1) + span.node * laneHeight;
-      pen.fillStyle = color({ paused: "--paused", starting: "--unknown", stalled: "--refused" }[span.state] || "--down");
+      pen.fillStyle = color({ paused: "--paused", starting: "--starting", stalled: "--stalled" }[span.state] || "--down");
       pen.fillRect(left, top, wide, laneHeight - 2);
       hit(left, top, wide, laneHeight, `${data.nodes[span.node]} ${span.state}\n${seconds(span.from)} .. ${seconds(span.to)}`);
     }
@@ -415,15 +426,16 @@
   }
 
   function drawViolations(pen, x, bottom) {
-    for (const violation of data.violations) {
-      if (violation.at < from || violation.at > to) continue;
+    for (const violation of shownViolations().reverse()) {
       const at = x(violation.at);
-      pen.strokeStyle = color("--bad");
-      pen.lineWidth = 1.5;
+      pen.strokeStyle = color(isDimmed(violation) ? "--muted" : "--bad");
+      pen.setLineDash(isDimmed(violation) ? [2, 4] : []);
+      pen.lineWidth = violation === revealed?.violation ? 3 : 1.5;
       pen.beginPath();
       pen.moveTo(at, 12);
       pen.lineTo(at, bottom);
       pen.stroke();
+      pen.setLineDash([]);
       pen.lineWidth = 1;
       hit(at - 4, 0, 8, bottom, `${violation.rule} ${violation.lease}\n${violation.what}`);
     }
@@ -454,7 +466,7 @@
       write(format(value), left - 6, y(value) + 4, "right", color("--muted"));
     }
     for (const [at, label] of timeTicks(0, end, right - left)) write(label, x(at), bottom + 17, "center", color("--muted"));
-    draws(pen, x, y);
+    draws(pen, x, y, write);
   }
 
   function drawThroughput() {
@@ -477,7 +489,6 @@
         });
       }
     }, (value) => tick(value, step));
-    legend("throughput-legend", [["yes", color("--n0")], ["refused", color("--refused")], ["failed", color("--bad")], ["unknown", color("--unknown")]]);
   }
 
   /** Labels a latency of ten to the given power of microseconds. */
@@ -491,39 +502,47 @@
     // Logarithmic: latencies of seconds during faults would hide the usual milliseconds.
     const low = 2;
     const high = Math.max(4, Math.ceil(Math.log10(Math.max(10, ...p99))));
-    chart("latency", high - low, 1, (pen, x, y) => {
-      for (const [values, name] of [[p99, "--n2"], [p50, "--n1"]]) {
-        pen.strokeStyle = color(name);
-        pen.lineWidth = 1.6;
-        pen.beginPath();
-        let drawing = false;
-        values.forEach((value, bin) => {
-          if (value < 0) {
-            drawing = false;
-            return;
-          }
-          const at = [x((bin + 0.5) * binNanos), y(Math.max(0, Math.log10(Math.max(1, value)) - low))];
-          if (drawing) pen.lineTo(...at);
-          else pen.moveTo(...at);
-          drawing = true;
-        });
-        pen.stroke();
-        pen.lineWidth = 1;
-      }
+    chart("latency", high - low, 1, (pen, x, y, write) => {
+      const point = (value, bin) => (value < 0 ? null : [x(Math.min(end, (bin + 0.5) * binNanos)), y(Math.max(0, Math.log10(Math.max(1, value)) - low))]);
+      // Both have the same value in a bin with one call, so the one behind is wider.
+      drawCurve(pen, p99.map(point), color("--n2"), 4);
+      drawCurve(pen, p50.map(point), color("--n1"), 2.2);
+      if (p50.every((value) => value < 0)) write("no call completed without waiting", x(end / 2), y(high - low - 0.5), "center", color("--muted"));
     }, (value) => decade(value + low));
-    legend("latency-legend", [["median", color("--n1")], ["p99 (non-waiting acquires and releases, log scale)", color("--n2")]]);
+  }
+
+  /** Joins neighbouring points, of which null is a gap. A point without neighbours gets a dot. */
+  function drawCurve(pen, points, fill, radius) {
+    pen.strokeStyle = pen.fillStyle = fill;
+    pen.lineWidth = radius * 0.7;
+    pen.lineCap = "round";
+    points.forEach((point, index) => {
+      if (!point) return;
+      pen.beginPath();
+      if (points[index + 1]) {
+        pen.moveTo(...point);
+        pen.lineTo(...points[index + 1]);
+        pen.stroke();
+      } else if (!points[index - 1]) {
+        pen.arc(...point, radius, 0, 2 * Math.PI);
+        pen.fill();
+      }
+    });
   }
 
   function drawAll() {
     draw();
     drawThroughput();
     drawLatency();
-    legend("legend", [
-      ...data.nodes.map((node, index) => ["held by " + node, nodeColor(index)]),
-      ["lost", color("--bad")], ["fault", color("--fault-bar")], ["paused", color("--paused")], ["down", color("--down")],
-      ["starting", color("--unknown")], ["host stall", color("--refused")],
-    ]);
   }
+
+  legend(byId("legend"), [
+    ...data.nodes.map((node, index) => ["held by " + node, "--node" + index]),
+    ["lost", "--bad"], ["fault", "--fault-bar"], ["paused", "--paused"], ["down", "--down"],
+    ["starting", "--starting"], ["host stall", "--stalled"],
+  ]);
+  legend(byId("throughput-legend"), [["succeeded", "--n0"], ["refused", "--refused"], ["failed", "--bad"], ["unknown", "--unknown"]]);
+  legend(byId("latency-legend"), [["median", "--n1"], ["p99 (non-waiting acquires and releases, log scale)", "--n2"]]);
 
   /* ---- navigation ---- */
 
@@ -536,16 +555,26 @@
 
   /** Shows a violation in the lanes of its lease, or in those of the nodes if it has no lease. */
   function reveal(violation) {
+    const { rule, at, what, evidence } = violation;
     revealed = {
+      violation,
       group: data.leases.findIndex((lease) => lease.name === violation.lease),
-      evidence: violation.evidence.filter((one) => one.to >= violation.from && one.from <= violation.to),
+      rows: [
+        ...evidence.map((one) => ({ ...one, label: one.role + (one.node ? ": " + one.node : ""), text: `${one.role}\n${one.text}`, color: "--text" })),
+        { from: at, to: at, label: "this violation: " + rule, text: what, color: "--bad" },
+      ],
     };
     look(violation.from, violation.to);
     const middle = lanesTop(revealed.group) + lanesHeight;
     window.scrollBy({ top: canvas.getBoundingClientRect().top + middle - window.innerHeight / 2, behavior: "smooth" });
   }
 
-  function zoom(factor, around = (from + to) / 2) {
+  /** The chosen violation stays in sight, because distant evidence can make it small. */
+  function centre() {
+    return shownViolations().find((one) => one === revealed?.violation)?.at ?? (from + to) / 2;
+  }
+
+  function zoom(factor, around = centre()) {
     look(around - (around - from) * factor, around + (to - around) * factor);
   }
 

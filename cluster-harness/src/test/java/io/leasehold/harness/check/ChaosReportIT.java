@@ -42,6 +42,21 @@ final class ChaosReportIT {
   }
 
   @Test
+  void reportOfAShortPassingRunIsReadableInBothThemes() {
+    String output = run("--faults=pause --duration=6s --clients=0");
+
+    ReportPage page = openSoundReport("report-of-a-short-run");
+
+    assertThat(output).contains(browser.text("#badge b")).doesNotContain(" 1 faults", " 1 kinds");
+    assertThat(browser.text("#tiles")).doesNotContainPattern("\\b1\\s(faults|kinds)");
+    assertThat(page.drawnLatencies()).containsExactly("median", "p99");
+    page.switchTheme();
+    browser.screenshot("report-of-a-short-run-dark");
+    assertThat(page.drawnLatencies()).containsExactly("median", "p99");
+    assertThat(page.similarColors()).isEmpty();
+  }
+
+  @Test
   void reportTellsSixProcessesApart() {
     String unusedOutput = run("--faults=pause --duration=10s --clients=3");
 

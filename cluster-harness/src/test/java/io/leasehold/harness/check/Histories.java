@@ -1,9 +1,16 @@
 package io.leasehold.harness.check;
 
+import static io.leasehold.harness.check.HistoryBuilder.A;
+import static io.leasehold.harness.check.HistoryBuilder.B;
+import static io.leasehold.harness.check.HistoryBuilder.C;
+import static io.leasehold.harness.check.HistoryBuilder.nanos;
 import static java.util.Objects.requireNonNull;
 
 import io.leasehold.harness.check.history.HistoryEvent;
+import io.leasehold.harness.check.history.HistoryEvent.CheckpointRead;
+import io.leasehold.harness.check.history.HistoryEvent.CheckpointSave;
 import io.leasehold.harness.check.history.HistoryEvent.Lost;
+import io.leasehold.harness.check.history.HistoryEvent.Outcome;
 import io.leasehold.harness.check.history.HistoryHeader;
 import io.leasehold.harness.check.history.HistoryWriter;
 import java.io.IOException;
@@ -41,6 +48,24 @@ public final class Histories {
   static List<HistoryEvent> reportAgain(List<HistoryEvent> events, Lost lost) {
     Lost again = Lost.of(lost.handle(), lost.at() + 1, lost.token(), lost.reason());
     return Stream.concat(events.stream(), Stream.of(again)).toList();
+  }
+
+  /** S15: the lease is abandoned at 0.1 s, and still held at 20 s and at 21 s. */
+  static HistoryBuilder distantRejections() {
+    return new HistoryBuilder()
+        .failed(A, 50, 100, false)
+        .refused(B, 20_000, 20_010)
+        .refused(C, 21_000, 21_010);
+  }
+
+  /** S27: a save is acknowledged at 5 s, and missing from a read at 25 s. */
+  static HistoryBuilder distantLostSave() {
+    return new HistoryBuilder()
+        .granted(A, 4_000, 4_010, 1)
+        .and(new CheckpointSave(nanos(5_000), nanos(4_990), A, 1, 1, Outcome.OK))
+        .released(A, 5_100, 5_110)
+        .granted(B, 24_900, 24_910, 2)
+        .and(new CheckpointRead(nanos(25_000), nanos(24_990), B, 2, 0, 0));
   }
 
   /** Returns the rule of each violation. */

@@ -52,6 +52,19 @@ class HtmlReportTest {
   }
 
   @Test
+  void periodOfAViolationCoversDistantEvidence() throws Exception {
+    for (var history : List.of(Histories.distantRejections(), Histories.distantLostSave())) {
+      JsonNode violation = data(report(history.checkAt(40_000))).at("/violations/0");
+
+      assertThat(violation.get("evidence"))
+          .hasSizeGreaterThan(1)
+          .allSatisfy(cited ->
+              assertThat(cited.get("from").asLong())
+                  .isBetween(violation.get("from").asLong(), violation.get("to").asLong()));
+    }
+  }
+
+  @Test
   void markupInNamesIsEscaped() throws Exception {
     Handle handle = new Handle("n1", 1, "</script><b>", "\"&<!--");
     List<HistoryEvent> events = new ArrayList<>();
@@ -65,8 +78,12 @@ class HtmlReportTest {
   }
 
   private String report(List<HistoryEvent> events) throws IOException {
+    return report(HistoryChecker.check(SimulatedRun.header(1), events));
+  }
+
+  private String report(Judgement judgement) throws IOException {
     Path file = folder.resolve("report.html");
-    HistoryChecker.check(SimulatedRun.header(1), events).writeReport(file, false);
+    judgement.writeReport(file, false);
     return Files.readString(file);
   }
 

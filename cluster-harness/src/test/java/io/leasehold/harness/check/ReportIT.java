@@ -147,16 +147,71 @@ final class ReportIT {
   }
 
   @Test
-  void lateGrantIsShownFromItsRequestToItsResponse() throws IOException {
+  void lateGrantIsShownFromTheEarlierHoldToItsResponse() throws IOException {
     ReportPage page = report(1, HEADER, lateGrants(1));
 
     browser.button("show on the timeline").click();
 
     awaitEndOfScrolling();
     browser.screenshotOfWindow("report-late-grant");
-    assertThat(page.timelineSeconds()).contains(30.0, 38.0).allMatch(at -> at > 28 && at < 40);
-    assertThat(page.timelineInSight()).contains("printer", "time allowed", "granted late: n2");
+    assertThat(page.timelineSeconds()).contains(0.0, 40.0).allMatch(at -> at < 45);
+    assertThat(page.timelineInSight())
+        .contains("printer", "earlier hold: n1", "time allowed", "granted late: n2");
     assertThat(browser.text(".bars")).contains("n2#1/b");
+  }
+
+  @Test
+  void distantRejectionIsShownWithAllItsEvidenceAndApartFromTheNext() throws IOException {
+    ReportPage page = report(Histories.distantRejections());
+    assertThat(page.redLabels()).containsExactly("S15", "S15");
+
+    browser.button("show on the timeline").click();
+
+    awaitEndOfScrolling();
+    browser.screenshotOfWindow("report-distant-s15");
+    assertThat(page.timelineInSight())
+        .contains("possible hold: n1", "time allowed", "still rejected: n2");
+    assertThat(page.redLabels()).containsExactly("this violation: S15", "S15");
+    for (int click = 0; click < 5; click++) {
+      browser.find("#zoom-in").click();
+    }
+    assertThat(page.timeline()).contains("this violation: S15").doesNotContain("time allowed");
+  }
+
+  @Test
+  void lostSaveIsShownWithItsDistantRead() throws IOException {
+    ReportPage page = report(Histories.distantLostSave());
+    page.switchTheme();
+
+    browser.button("show on the timeline").click();
+
+    awaitEndOfScrolling();
+    browser.screenshotOfWindow("report-distant-s27-dark");
+    assertThat(page.timelineInSight())
+        .contains("checkpoint: n1", "checkpoint: n2", "this violation: S27");
+  }
+
+  @Test
+  void reportWithFewCallsIsReadableInBothThemes() throws IOException {
+    ReportPage page = report(Histories.distantLostSave().fault(10_000, 12_000, "n3"));
+
+    assertThat(browser.text("#title")).endsWith("3 calls under 1 fault");
+    assertThat(browser.text("#tiles")).contains("1\nfault of 1 kind\n", "holds of 1 lease\n");
+    assertThat(browser.text(".violation .legend")).contains("held by n1", "granted", "failed");
+    for (String theme : List.of("light", "dark")) {
+      browser.screenshot("report-few-calls-" + theme);
+      assertThat(page.drawnLatencies()).as(theme).containsExactly("median", "p99");
+      assertThat(page.similarColors()).as(theme).isEmpty();
+      page.switchTheme();
+    }
+  }
+
+  @Test
+  void latencyChartWithoutValuesSaysSo() throws IOException {
+    ReportPage page = report(0, HEADER, List.of(new Mark(nanos(60_000), Mark.What.END)));
+
+    assertThat(page.drawnLatencies()).isEmpty();
+    assertThat(page.timeAxis("latency")).contains("no call completed without waiting");
   }
 
   @Test
@@ -201,7 +256,7 @@ final class ReportIT {
 
     browser.run("document.querySelector('.violation button').click()");
     awaitEndOfScrolling();
-    browser.touch(page.pointAt("granted late: n2").moveBy(100, 0));
+    browser.touch(page.pointAt("granted late: n2").moveBy(50, 0));
     browser.liftFinger();
     await().until(() -> browser.text("#tip").contains("granted token 300"));
     browser.screenshotOfWindow("report-tip-phone");
@@ -288,6 +343,12 @@ final class ReportIT {
         Invoke.acquire(0, 1, A, nanos(1_000_000), 0),
         Return.granted(nanos(latencyMillis), 1, 7),
         new Mark(nanos(runMillis), Mark.What.END));
+  }
+
+  private ReportPage report(HistoryBuilder history) throws IOException {
+    Path report = folder.resolve("report.html");
+    history.checkAt(40_000).writeReport(report, false);
+    return ReportPage.open(browser, report);
   }
 
   /** Runs {@code check}, expects its exit code, and opens its report. */

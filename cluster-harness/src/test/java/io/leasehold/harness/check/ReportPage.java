@@ -23,7 +23,7 @@ final class ReportPage {
           left: x - size.actualBoundingBoxLeft, right: x + size.actualBoundingBoxRight,
           top: y - size.actualBoundingBoxAscent, bottom: y + size.actualBoundingBoxDescent,
         };
-        labels.push({ canvas: this.canvas, align: this.textAlign, text, y, ...box });
+        labels.push({ canvas: this.canvas, align: this.textAlign, fill: this.fillStyle, text, y, ...box });
         fillText.call(this, text, x, y);
       };
       dispatchEvent(new Event('resize'));
@@ -42,6 +42,18 @@ final class ReportPage {
         ...[...document.querySelectorAll('body, body *')].filter((e) => e.clientWidth && spills(e))
             .map((e) => `${e.outerHTML.slice(0, 60)} overflows`),
       ];
+      """;
+
+  private static final String PIXELS =
+      """
+      const rgb = (css) => {
+        const pen = new OffscreenCanvas(1, 1).getContext('2d');
+        pen.fillStyle = css;
+        pen.fillRect(0, 0, 1, 1);
+        return [...pen.getImageData(0, 0, 1, 1).data];
+      };
+      const swatch = (entry) => rgb(getComputedStyle(entry.firstChild).backgroundColor);
+      const distance = (a, b) => Math.hypot(...a.map((value, i) => value - b[i]));
       """;
 
   static final int PHONE_WIDTH = 360;
@@ -102,6 +114,44 @@ final class ReportPage {
             .filter((entry) => entry.textContent.startsWith('held by'))
             .map((entry) => getComputedStyle(entry.firstChild).backgroundColor);
         """);
+  }
+
+  /** Returns the entries of the latency chart's key whose colour the chart shows. */
+  List<String> drawnLatencies() {
+    return browser.strings(
+        PIXELS
+            + """
+            const chart = document.getElementById('latency');
+            const copy = new OffscreenCanvas(chart.width, chart.height).getContext('2d');
+            copy.drawImage(chart, 0, 0);
+            const { data } = copy.getImageData(0, 0, chart.width, chart.height);
+            const shows = (color) => data.some((_, at) => at % 4 === 0 && distance(color, data.subarray(at, at + 4)) < 30);
+            return [...document.querySelectorAll('#latency-legend span')]
+                .filter((entry) => shows(swatch(entry))).map((entry) => entry.textContent.split(' ')[0]);
+            """);
+  }
+
+  /** Returns the pairs with similar colours in any key, apart from those of the processes. */
+  List<String> similarColors() {
+    return browser.strings(
+        PIXELS
+            + """
+            return [...document.querySelectorAll('.legend')].flatMap((key) => {
+              const entries = [...key.children].filter((entry) => !/^(held by|violation)/.test(entry.textContent));
+              return entries.flatMap((a, i) => entries.slice(0, i)
+                  .filter((b) => distance(swatch(a), swatch(b)) < 70).map((b) => `${a.textContent} and ${b.textContent}`));
+            });
+            """);
+  }
+
+  /** Returns the texts of the timeline's labels that have the colour of a violation. */
+  List<String> redLabels() {
+    return labels(
+        "label.fill === getComputedStyle(document.documentElement).getPropertyValue('--bad')");
+  }
+
+  void switchTheme() {
+    browser.run("document.getElementById('theme').click()");
   }
 
   /** Returns where a label starts in the window. */
