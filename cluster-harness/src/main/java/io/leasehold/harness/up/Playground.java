@@ -30,6 +30,9 @@ final class Playground implements AutoCloseable {
   @GuardedBy("lock")
   private boolean isClosed;
 
+  @GuardedBy("lock")
+  private boolean hasFailedToStart;
+
   private Playground(ClusterFolder folder, Links links, LocalCluster cluster) {
     this.folder = folder;
     this.links = links;
@@ -64,18 +67,26 @@ final class Playground implements AutoCloseable {
     return new Playground(folder, links, LocalCluster.of(plans));
   }
 
-  /** Starts all nodes, without waiting until they serve. */
-  void launch() {
-    cluster.ids().forEach(id -> act(id, NodeAction.START));
-  }
-
   /**
-   * Waits until all nodes serve.
+   * Starts all nodes, and waits until they serve.
    *
-   * @throws IllegalStateException if a node does not start; the message has its stderr or log path
+   * @throws IllegalStateException if a node does not start; even a temporary directory is then
+   *     kept, because the message refers to its logs
    */
-  void awaitServing() {
-    cluster.awaitServing();
+  void start() {
+    try {
+      cluster.ids().forEach(id -> act(id, NodeAction.START));
+      cluster.awaitServing();
+    } catch (IllegalStateException e) {
+      synchronized (lock) {
+        if (isClosed) {
+          throw e;
+        }
+        hasFailedToStart = true;
+      }
+      throw new IllegalStateException(
+          e.getMessage() + "; the logs are kept in " + folder.path(), e);
+    }
   }
 
   List<String> ids() {
@@ -112,6 +123,16 @@ final class Playground implements AutoCloseable {
 
   boolean isCutOff(String id) {
     return links.isCutOff(id);
+  }
+
+  /** Whether the current faults leave a node in contact with a majority, itself included. */
+  boolean reachesQuorum(String id) {
+    long reached =
+        ids().stream()
+            .filter(other -> state(other) == Condition.RUNNING)
+            .filter(other -> other.equals(id) || !(isCutOff(id) || isCutOff(other)))
+            .count();
+    return reached > ids().size() / 2;
   }
 
   /** Describes a node's current fault in a sentence; empty if it has none. */
@@ -174,7 +195,7 @@ final class Playground implements AutoCloseable {
     return process;
   }
 
-  /** Kills all nodes, and deletes their data if the directory is temporary. Idempotent. */
+  /** Kills all nodes, and deletes a temporary directory unless the start failed. Idempotent. */
   @Override
   public void close() {
     synchronized (lock) {
@@ -184,7 +205,9 @@ final class Playground implements AutoCloseable {
       isClosed = true;
       cluster.killAll();
       links.close();
-      folder.deleteIfTemporary();
+      if (!hasFailedToStart) {
+        folder.deleteIfTemporary();
+      }
     }
   }
 }

@@ -21,7 +21,7 @@ public final class Up {
    * @param reports a directory of chaos reports; empty for their default location
    * @throws IllegalArgumentException if an argument is invalid; the message is one sentence
    * @throws io.leasehold.server.http.HttpStartException if the HTTP address cannot be bound
-   * @throws IllegalStateException if a node does not start; the message has its stderr or log path
+   * @throws IllegalStateException if a node does not start; the message names the kept logs
    */
   public static void run(
       OptionalInt nodes,
@@ -38,8 +38,7 @@ public final class Up {
     out.flush();
     Playground playground = Playground.open(data);
     Runtime.getRuntime().addShutdownHook(new Thread(playground::close, "up-end"));
-    playground.launch();
-    playground.awaitServing();
+    playground.start();
     PageHttp page =
         PageHttp.start(http, playground, reports.map(Reports::in).orElseGet(Reports::found));
     Runtime.getRuntime().addShutdownHook(new Thread(page::close, "up-page-end"));

@@ -1,15 +1,21 @@
 package io.leasehold.harness.up;
 
+import static io.leasehold.harness.TestPrograms.leasehold;
+import static io.leasehold.harness.TestPrograms.outputOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.leasehold.harness.process.ChildProcess;
 import io.leasehold.harness.process.JsonClient;
+import io.leasehold.harness.process.Program;
 import io.leasehold.server.wire.Wire;
+import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -84,6 +90,42 @@ final class UpIT {
     }
 
     await("the node exits").until(() -> nodes.stream().allMatch(UpProcess::isGone));
+  }
+
+  @Test
+  void failedStartKeepsTheLogsThatItNames() throws IOException {
+    String output =
+        outputOf(
+            upInTemporary().options("-Dleasehold.class.path=" + temporary.resolve("missing.jar")),
+            1);
+
+    try (Stream<Path> kept = Files.list(temporary)) {
+      assertThat(kept)
+          .singleElement()
+          .satisfies(folder -> {
+            assertThat(folder.resolve("n1.err")).content().contains("ClassNotFoundException");
+            assertThat(output).contains("the logs are kept in " + folder);
+          });
+    }
+  }
+
+  @Test
+  void interruptedStartLeavesNoDirectory() {
+    ChildProcess up = upInTemporary().start("up", Duration.ofMinutes(1));
+    try {
+      await("the node's process").atMost(Duration.ofMinutes(1)).until(() -> up.tree().size() > 1);
+
+      up.terminate();
+
+      up.awaitExit();
+    } finally {
+      up.kill();
+    }
+    assertThat(temporary).isEmptyDirectory();
+  }
+
+  private Program upInTemporary() {
+    return leasehold("up", "--http=0", "--nodes=1").options("-Djava.io.tmpdir=" + temporary);
   }
 
   @Test
