@@ -1,6 +1,9 @@
 package io.leasehold.harness.up;
 
+import static java.util.Objects.requireNonNull;
+
 import io.leasehold.harness.up.ClusterView.Claim;
+import io.leasehold.internal.text.DurationFormat;
 import io.leasehold.internal.text.Quoted;
 import io.leasehold.server.wire.AcquireAnswer;
 import io.leasehold.server.wire.HolderView;
@@ -8,8 +11,13 @@ import io.leasehold.server.wire.LeaseRow;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Describes the progress and the outcome of one acquire. Confined to the event loop. */
-record AcquireText(Claim claim, Duration maxWait, EarlierGrants earlier) {
+/**
+ * Describes the progress and the outcome of one acquire. Confined to the event loop.
+ *
+ * @param tokenBefore the last token that was granted before the request
+ */
+record AcquireText(
+    Claim claim, Duration ttl, Duration maxWait, long tokenBefore, EarlierGrants earlier) {
 
   /** Only the store's queue shows that the acquire waits for a holder, and not for a quorum. */
   boolean isQueued(LeaseRow stored) {
@@ -24,8 +32,21 @@ record AcquireText(Claim claim, Duration maxWait, EarlierGrants earlier) {
     return claim.who() + " is waiting for " + lease() + obstacle(stored);
   }
 
+  /** A repeated acquire joins its owner's grant or pending request, and gets that one's TTL. */
   String granted(AcquireAnswer answer) {
-    return claim.who() + " holds " + lease() + ", token " + answer.fencingToken();
+    long token = requireNonNull(answer.fencingToken());
+    boolean isRepeated = token <= tokenBefore;
+    String text =
+        "%s %s %s, token %s"
+            .formatted(claim.who(), isRepeated ? "already holds" : "holds", lease(), token);
+    Long millis = answer.ttlMillis();
+    if (millis == null) {
+      return text;
+    }
+    String withTtl = text + ", with a TTL of " + DurationFormat.compact(Duration.ofMillis(millis));
+    return millis == ttl.toMillis()
+        ? withTtl
+        : withTtl + "; for " + DurationFormat.compact(ttl) + ", release it first";
   }
 
   String refused(LeaseRow stored) {
@@ -33,12 +54,19 @@ record AcquireText(Claim claim, Duration maxWait, EarlierGrants earlier) {
   }
 
   /** A waiter stays in the queue when its node dies, so it can still be granted the lease. */
-  String failure(@Nullable Throwable failure) {
-    String text =
-        CallFailures.isIndeterminate(failure)
-            ? "it is unknown whether %s acquires %s: %s"
-            : "%s did not acquire %s: %s";
-    return text.formatted(claim.who(), lease(), CallFailures.message(failure));
+  String unknown(@Nullable Throwable failure) {
+    return "it is unknown whether %s acquires %s: %s"
+        .formatted(claim.who(), lease(), CallFailures.message(failure));
+  }
+
+  /** A node that reports a failure has given the acquire up, and releases a late grant. */
+  String failed(@Nullable Throwable failure, boolean lacksQuorum) {
+    String reason =
+        lacksQuorum
+            ? "%s has no quorum%s; restore a majority, and acquire again"
+                .formatted(claim.node(), maxWait.isPositive() ? ", which ends a wait early" : "")
+            : CallFailures.message(failure);
+    return claim.who() + " did not acquire " + lease() + ": " + reason;
   }
 
   private String obstacle(LeaseRow stored) {

@@ -19,6 +19,11 @@ final class CallFailures {
     return cause(failure) instanceof NodeCallException call && call.status() == 0;
   }
 
+  /** Whether the node has rejected the request's input. */
+  static boolean isInvalid(@Nullable Throwable failure) {
+    return cause(failure) instanceof NodeCallException call && call.error().equals("invalid");
+  }
+
   /** Whether the request may have taken effect, or may still do so. */
   static boolean isIndeterminate(@Nullable Throwable failure) {
     return cause(failure) instanceof NodeCallException call && !call.certainlyNoEffect();

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Recognizes the grants of a node's earlier processes. The store names only the node, but tokens
@@ -25,7 +26,16 @@ final class EarlierGrants {
   }
 
   void onEvent(EventView event) {
-    lastToken = Math.max(lastToken, Objects.requireNonNullElse(event.fencingToken(), 0L));
+    onToken(event.fencingToken());
+  }
+
+  void onToken(@Nullable Long token) {
+    lastToken = Math.max(lastToken, Objects.requireNonNullElse(token, 0L));
+  }
+
+  /** Returns the greatest token seen so far. */
+  long lastToken() {
+    return lastToken;
   }
 
   /** Records that a node has a new process, which does not serve yet. */

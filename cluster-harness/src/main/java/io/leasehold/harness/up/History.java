@@ -7,6 +7,7 @@ import io.leasehold.server.wire.EventView;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -29,6 +30,7 @@ final class History {
   private final Deque<HistoryEntry> ofLoad = new ArrayDeque<>();
   private final Deque<HistoryEntry> others = new ArrayDeque<>();
   private final Set<List<Object>> known = new LinkedHashSet<>();
+  private final Set<String> leaderless = new HashSet<>();
   private long last;
   private long changes;
 
@@ -58,17 +60,22 @@ final class History {
     };
   }
 
+  /** A node that had no leader reports even a known one, which takes its last event back. */
   private boolean leader(String source, EventView event) {
     if (event.leader() == null) {
+      leaderless.add(source);
       add("no-leader", source + " has no leader");
       return true;
     }
     boolean isNew =
         isNew(List.of("leader", event.leader(), event.term() == null ? 0 : event.term()));
+    boolean hadNone = leaderless.remove(source);
     if (isNew) {
       add(event);
+    } else if (hadNone) {
+      add("leader", source + " has a leader again: " + event.leader());
     }
-    return isNew;
+    return isNew || hadNone;
   }
 
   private boolean change(EventView event) {

@@ -1,9 +1,10 @@
 package io.leasehold.harness.up;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.leasehold.harness.up.ClusterView.Claim;
 import io.leasehold.internal.text.DurationFormat;
 import io.leasehold.internal.text.Quoted;
-import io.leasehold.server.client.NodeCallException;
 import io.leasehold.server.client.NodeClient;
 import io.leasehold.server.http.Exchange;
 import io.leasehold.server.http.Refusal;
@@ -56,8 +57,24 @@ final class PageActions {
     this.timer = timer;
   }
 
-  /** The response to a completed action, with a message for the page to show. */
-  record Done(String message) {}
+  /**
+   * The outcome of a valid request.
+   *
+   * @param clause the message for the page to show, without a full stop
+   * @param isRefusal whether the cluster did not do what was requested
+   */
+  private record Outcome(String clause, boolean isRefusal) {
+
+    static Outcome done(String clause) {
+      return new Outcome(clause, false);
+    }
+
+    static Outcome refused(String clause) {
+      return new Outcome(clause, true);
+    }
+  }
+
+  private record Response(String message, boolean isRefusal) {}
 
   /** Applies a {@link NodeAction} to a node. */
   void node(Exchange exchange, String id, String word) {
@@ -81,7 +98,7 @@ final class PageActions {
             overview.earlierGrants().onStart(id);
           }
           overview.record(word, id + " " + action.done());
-          exchange.answer(new Done(id + " " + action.done() + "."));
+          respond(exchange, Outcome.done(id + " " + action.done()));
         });
   }
 
@@ -96,13 +113,13 @@ final class PageActions {
     if (waits.isFull()) {
       throw Refusal.unavailable(Waits.MAX + " acquires are already waiting");
     }
+    Duration ttl = fields.duration("ttl");
+    EarlierGrants earlier = overview.earlierGrants();
+    AcquireText text = new AcquireText(claim, ttl, wait, earlier.lastToken(), earlier);
     CompletableFuture<AcquireAnswer> answer =
-        playground
-            .client(id)
-            .acquireUntilShutdown(claim.name(), claim.owner(), fields.duration("ttl"), wait);
+        playground.client(id).acquireUntilShutdown(claim.name(), claim.owner(), ttl, wait);
     waits.add(claim);
-    PendingAcquire pending =
-        new PendingAcquire(exchange, new AcquireText(claim, wait, overview.earlierGrants()));
+    PendingAcquire pending = new PendingAcquire(exchange, text);
     pending.watch();
     var _ = answer.whenCompleteAsync(pending::onEnd, loop);
   }
@@ -138,11 +155,11 @@ final class PageActions {
         return;
       }
       if (text.isQueued(stored)) {
-        report("waiting", text.waiting(stored));
+        report("waiting", Outcome.done(text.waiting(stored)));
         return;
       }
       if (!hasResponded) {
-        respond(text.unanswered());
+        report("waiting", Outcome.done(text.unanswered()));
       }
       watch();
     }
@@ -152,27 +169,36 @@ final class PageActions {
       waits.remove(text.claim());
       overview.refresh();
       if (answer != null && answer.acquired()) {
-        report("acquired", text.granted(answer));
+        // The event of this grant may arrive after the owner's next acquire.
+        overview.earlierGrants().onToken(answer.fencingToken());
+        report("acquired", Outcome.done(text.granted(answer)));
       } else if (answer != null) {
-        readLease(node, stored -> report("refused", text.refused(stored)));
-      } else if (hasResponded) {
-        report(CallFailures.isIndeterminate(failure) ? "unknown" : "failed", text.failure(failure));
+        readLease(node, stored -> report("refused", Outcome.refused(text.refused(stored))));
       } else {
+        onFailure(failure);
+      }
+    }
+
+    private void onFailure(@Nullable Throwable failure) {
+      boolean isInvalid = CallFailures.isInvalid(failure);
+      boolean isUnreachable = CallFailures.isUnreachable(failure);
+      if (!hasResponded && (isInvalid || isUnreachable)) {
         exchange.refuse(refusal(failure));
-      }
-    }
-
-    private void report(String kind, String clause) {
-      if (hasResponded) {
-        overview.record(kind, clause);
+      } else if (isUnreachable) {
+        overview.record("unknown", text.unknown(failure));
       } else {
-        respond(clause);
+        boolean lacksQuorum = !isInvalid && !playground.reachesQuorum(text.claim().node());
+        report("failed", Outcome.refused(text.failed(failure, lacksQuorum)));
       }
     }
 
-    private void respond(String clause) {
-      hasResponded = true;
-      exchange.answer(new Done(clause + "."));
+    private void report(String kind, Outcome outcome) {
+      if (hasResponded) {
+        overview.record(kind, outcome.clause());
+      } else {
+        hasResponded = true;
+        respond(exchange, outcome);
+      }
     }
 
     /** A lease that cannot be read counts as free, so that the text names no holder. */
@@ -194,13 +220,14 @@ final class PageActions {
         Release.of(playground.client(id), claim, token(fields)),
         outcome ->
             switch (outcome) {
-              case RELEASED -> claim.who() + " released " + lease + ".";
-              case ALREADY_ENDED -> lease + " is no longer held with that token.";
+              case RELEASED -> Outcome.done(claim.who() + " released " + lease);
+              case ALREADY_ENDED -> alreadyEnded(claim.name());
               case LEFT_TO_EXPIRE ->
-                  ("%s cannot release %s, because the node has restarted since the grant, or the"
-                          + " holder renews it itself. The lease will expire once it is not renewed"
-                          + " for its TTL.")
-                      .formatted(id, lease);
+                  Outcome.refused(
+                      ("%s cannot release %s, because the node has restarted since the grant, or"
+                              + " the holder renews it itself. The lease will expire once it is not"
+                              + " renewed for its TTL")
+                          .formatted(id, lease));
             });
   }
 
@@ -212,10 +239,15 @@ final class PageActions {
         exchange,
         serving().revoke(name, token, "revoked on the page", false),
         answer ->
-            Quoted.text(name)
-                + (answer.revoked()
-                    ? " was revoked; it becomes free when its holder releases it or its TTL ends."
-                    : " is no longer held with that token."));
+            answer.revoked()
+                ? Outcome.done(
+                    Quoted.text(name)
+                        + " was revoked; it becomes free when its holder releases it or its TTL ends")
+                : alreadyEnded(name));
+  }
+
+  private static Outcome alreadyEnded(String name) {
+    return Outcome.refused(Quoted.text(name) + " is no longer held with that token");
   }
 
   private static long token(RequestFields fields) {
@@ -233,11 +265,10 @@ final class PageActions {
         serving().transfer(to),
         answer ->
             answer.transferred()
-                ? to + " is now the leader."
-                : to
-                    + " did not become leader in time; "
-                    + (answer.leader() == null ? "no node" : answer.leader())
-                    + " is the leader.");
+                ? Outcome.done(to + " is now the leader")
+                : Outcome.refused(
+                    "%s did not become leader in time; %s is the leader"
+                        .formatted(to, requireNonNullElse(answer.leader(), "no node"))));
   }
 
   void load(Exchange exchange) {
@@ -248,10 +279,11 @@ final class PageActions {
       load.stop();
     }
     overview.setLoaded(isOn);
-    exchange.answer(new Done(isOn ? "Load started." : "Load stopped."));
+    respond(exchange, Outcome.done(isOn ? "Load started" : "Load stopped"));
   }
 
-  private <T> void answer(Exchange exchange, CompletionStage<T> stage, Function<T, String> words) {
+  private <T> void answer(
+      Exchange exchange, CompletionStage<T> stage, Function<T, Outcome> outcome) {
     exchange.then(
         stage,
         (value, failure) -> {
@@ -259,9 +291,17 @@ final class PageActions {
           if (value == null) {
             exchange.refuse(refusal(failure));
           } else {
-            exchange.answer(new Done(words.apply(value)));
+            respond(exchange, outcome.apply(value));
           }
         });
+  }
+
+  /** A refusal is also listed as an event, because it changes nothing that a node would report. */
+  private void respond(Exchange exchange, Outcome outcome) {
+    if (outcome.isRefusal()) {
+      overview.record("rejected", outcome.clause());
+    }
+    exchange.answer(new Response(outcome.clause() + ".", outcome.isRefusal()));
   }
 
   private NodeClient serving() {
@@ -290,12 +330,11 @@ final class PageActions {
   }
 
   private static Refusal refusal(@Nullable Throwable failure) {
-    Throwable cause = CallFailures.cause(failure);
     String message = CallFailures.message(failure);
-    if (cause instanceof NodeCallException call && call.error().equals("invalid")) {
+    if (CallFailures.isInvalid(failure)) {
       return Refusal.invalid("request", message);
     }
-    if (cause instanceof IllegalStateException) {
+    if (CallFailures.cause(failure) instanceof IllegalStateException) {
       return Refusal.invalid(409, "node", message);
     }
     return CallFailures.isIndeterminate(failure)

@@ -22,6 +22,7 @@
   let stream = null;
   let nextConnect = 0;
   let silence = 0;
+  /** The filter that `up` applied to the state. */
   let filter = "";
 
   /* ---- elements ---- */
@@ -76,8 +77,9 @@
         signal: AbortSignal.timeout(RESPONSE_MILLIS_MAX),
       });
       const answer = await response.json();
+      const isBad = !response.ok || answer.isRefusal;
       // A failure that arrived during the request stays, such as that of a waiter on a killed node.
-      if (!response.ok || !byId("failed").textContent) tell(answer.message || "Done.", !response.ok);
+      if (isBad || !byId("failed").textContent) tell(answer.message || "Done.", isBad);
     } catch (failure) {
       tell("No response, so the outcome is unknown. Is `up` still running?", true);
     } finally {
@@ -209,6 +211,8 @@
     return !state.leasesNote && state.nodes.some(isServing);
   }
 
+  const typedFilter = () => byId("filter").value.trim();
+
   function leaseRow(lease) {
     const row = { lease };
     const grant = { name: lease.name, token: String(lease.fencingToken) };
@@ -276,7 +280,11 @@
     byId("leases").parentElement.hidden = rows.size === 0;
     const number = (value) => value.toLocaleString("en");
     const total = filter ? `${number(matching)} of ${number(held)} match` : `${number(held)} held`;
-    say(byId("lease-count"), !state.leases ? "" : matching > leases.length ? `${total}; showing the ${leases.length} newest` : total);
+    const remarks = [
+      ...(matching > leases.length ? [`showing the ${leases.length} newest`] : []),
+      ...(link !== "live" && typedFilter() !== filter ? ["the new filter applies when `up` responds"] : []),
+    ];
+    say(byId("lease-count"), state.leases ? [total, ...remarks].join("; ") : "");
     byId("leases-note").hidden = !state.leasesNote;
     say(byId("leases-note"), state.leases ? state.leasesNote || "" : "The current holders are unknown.");
     // The load generator's leases come and go, which would keep moving its stop button.
@@ -376,7 +384,7 @@
     "taken-over": ["taken over", "warn"], revoked: ["revoked", "bad"], lost: ["lost", "bad"],
     leader: ["leader", "lead"], "no-leader": ["no leader", "warn"], kill: ["killed", "bad"],
     start: ["started", "good"], pause: ["paused", "warn"], resume: ["resumed", "good"],
-    cut: ["partitioned", "warn"], heal: ["healed", "good"], refused: ["not granted", "warn"], failed: ["failed", "bad"],
+    cut: ["partitioned", "warn"], heal: ["healed", "good"], refused: ["refused", "warn"], rejected: ["refused", "warn"], failed: ["failed", "bad"],
     unknown: ["unknown", "warn"], joined: ["joined", "good"], left: ["left", "warn"], unregistered: ["unregistered", "warn"],
   };
 
@@ -526,9 +534,9 @@
   function connect() {
     clearTimeout(nextConnect);
     if (stream) stream.close();
-    filter = byId("filter").value.trim();
-    stream = new EventSource("stream?" + new URLSearchParams({ filter }).toString().replaceAll("+", "%20"));
-    expectState();
+    const wanted = typedFilter();
+    stream = new EventSource("stream?" + new URLSearchParams({ filter: wanted }).toString().replaceAll("+", "%20"));
+    if (link !== "stopped") expectState();
     let isFirst = true;
     const on = (name, task) =>
       stream.addEventListener(name, (message) => task(JSON.parse(message.data)));
@@ -554,6 +562,7 @@
     on("state", (next) => {
       expectState();
       showLink("live");
+      filter = wanted;
       showState(next);
       if (isFirst) drawCharts();
       isFirst = false;
@@ -577,6 +586,7 @@
 
   byId("load").addEventListener("click", (event) => send(event.currentTarget, "load", { on: !state.isLoaded }));
   byId("filter").addEventListener("input", () => {
+    if (state) showLeases();
     clearTimeout(nextConnect);
     nextConnect = setTimeout(connect, 250);
   });

@@ -53,6 +53,20 @@ final class HistoryTest {
   }
 
   @Test
+  void nodeWithoutALeaderReportsAKnownOneOnce() {
+    history.onEvent("n1", EventView.leader("n1", 2));
+    history.onEvent("n3", EventView.leader(null, 2));
+
+    assertThat(history.onEvent("n2", EventView.leader("n1", 2))).isFalse();
+    assertThat(history.onEvent("n3", EventView.leader("n1", 2))).isTrue();
+    assertThat(history.onEvent("n3", EventView.leader("n1", 2))).isFalse();
+
+    assertThat(history.after(1))
+        .extracting(HistoryEntry::text)
+        .containsExactly("n3 has no leader", "n3 has a leader again: n1");
+  }
+
+  @Test
   void oldestEventsAreDroppedAtTheLimit() {
     for (long token = 1; token <= History.KEPT_MAX + 5; token++) {
       history.onEvent("n1", event("granted", token));

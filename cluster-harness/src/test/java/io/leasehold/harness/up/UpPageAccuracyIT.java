@@ -61,7 +61,7 @@ final class UpPageAccuracyIT extends PageTestBase {
 
     browser.run("stale.click()");
 
-    awaitText("#said", "\"gate\" is no longer held with that token");
+    awaitRefusal("\"gate\" is no longer held with that token");
     assertThat(NodeClient.await(node.find("gate")).fencingToken()).isEqualTo(next);
   }
 
@@ -117,6 +117,77 @@ final class UpPageAccuracyIT extends PageTestBase {
     assertThat(recordedTexts())
         .contains("a on n1 holds \"kiln\", token ")
         .doesNotContain("waiting");
+  }
+
+  @Test
+  void waitsWithoutAQuorumEndWithThatReason() {
+    hold("oven", "first", "n2", "1m");
+    acquire("oven", "queued", "n1", "10s", "2m");
+    awaitText("#said", "queued on n1 is waiting");
+    act("Pause", "n2", "paused");
+    act("Pause", "n3", "paused");
+
+    acquire("oven", "late", "n1", "1m", "2m");
+
+    for (String owner : List.of("queued", "late")) {
+      awaitText(
+          "#events",
+          owner + " on n1 did not acquire \"oven\": n1 has no quorum, which ends a wait early");
+    }
+    browser.screenshot("no-quorum-light");
+    assertThat(browser.text("#failed")).contains("no quorum");
+    assertThat(eventsSince("n3 was paused")).doesNotContain("unknown", "lost its place");
+  }
+
+  @Test
+  void resumedLeaderDoesNotStayWithoutALeaderInTheEvents() {
+    awaitText("#summary", " is the leader");
+    String former = browser.text("article:has([data-leads=true]) h3");
+    act("Pause", former, "paused");
+    await("another leader")
+        .atMost(PATIENCE)
+        .until(() -> eventsSince(former + " was paused").contains(" is the leader"));
+
+    act("Resume", former, "serving");
+
+    await("no node's newest event says that it has no leader")
+        .during(Duration.ofSeconds(1))
+        .atMost(PATIENCE)
+        .until(() -> NODES.stream().noneMatch(this::isListedWithoutALeader));
+    browser.screenshot("leader-again-light");
+  }
+
+  private boolean isListedWithoutALeader(String node) {
+    String none = node + " has no leader";
+    String later = eventsSince(none);
+    return browser.text("#events").contains(none)
+        && !later.contains(node + " has a leader again")
+        && !later.contains(" is the leader");
+  }
+
+  @Test
+  void repeatedAcquireNamesTheTtlInForce() {
+    hold("stove", "a", "n1", "1m");
+
+    acquire("stove", "a", "n1", "5s", "0s");
+
+    awaitText("#said", "a on n1 already holds \"stove\"");
+    assertThat(browser.text("#said")).endsWith("with a TTL of 1m; for 5s, release it first.");
+    browser.screenshot("repeated-light");
+  }
+
+  @Test
+  void immediateRefusalLooksLikeALateOne() {
+    hold("mill", "first", "n1", "1m");
+
+    for (String wait : List.of("0s", "2s")) {
+      acquire("mill", "within-" + wait, "n2", "1m", wait);
+      awaitRefusal("within-" + wait + " on n2 did not acquire \"mill\": first on n1 holds it");
+    }
+
+    browser.colors("dark");
+    browser.screenshot("refused-dark");
+    assertThat(browser.text("#events")).containsOnlyOnce("within-0s on n2 did not acquire");
   }
 
   @Test
@@ -233,8 +304,8 @@ final class UpPageAccuracyIT extends PageTestBase {
     activate("Release orphaned");
 
     try {
-      awaitText("#said", "\"orphaned\"");
-      assertThat(browser.text("#said")).contains("cannot release", "will expire");
+      awaitRefusal("n1 cannot release \"orphaned\"");
+      assertThat(browser.text("#failed")).contains("will expire");
       assertThat(browser.text("#leases .holder")).isEqualTo("a on an earlier process of n1");
       acquire("orphaned", "a", "n1", "2m", "0s");
       awaitText(".answers", "did not acquire");
@@ -253,6 +324,7 @@ final class UpPageAccuracyIT extends PageTestBase {
     try (UpProcess other = UpProcess.start(temporary, "--http", "0", "--nodes", "1")) {
       browser.open(other.url());
       awaitText("#summary", "1 of 1 nodes serving");
+      hold("last", "a", "n1", "1m");
 
       other.terminateGroup();
     }
@@ -260,7 +332,17 @@ final class UpPageAccuracyIT extends PageTestBase {
     await("the page has tried to reconnect")
         .atMost(PATIENCE)
         .until(() -> String.valueOf(browser.consoleMessages()).contains("CONNECTION_REFUSED"));
+    browser.find("#filter").sendKeys("other");
+    await("the diagnosis outlasts the page's limit for silence")
+        .during(Duration.ofSeconds(5))
+        .atMost(PATIENCE)
+        .until(() -> browser.text("#link").equals("stopped"));
     browser.screenshot("stopped-light");
+    // A node that shuts down may still release the lease.
+    assertThat(browser.text("#lease-count"))
+        .isEqualTo(
+            browser.findAll("#leases tr").size()
+                + " held; the new filter applies when `up` responds");
     assertThat(browser.text(pill("n1"))).isEqualTo("stopped");
     assertThat(browser.text("#summary")).contains("`up` has stopped");
     assertThat(browser.text("#nodes")).doesNotContain("serving", "unexpectedly", "Leader");
@@ -325,6 +407,11 @@ final class UpPageAccuracyIT extends PageTestBase {
     browser.click(browser.pointAt(next), 2);
 
     assertThat(browser.run("return requests")).as("the requests sent").isEqualTo(1L);
+  }
+
+  private void awaitRefusal(String text) {
+    awaitText("#failed", text);
+    awaitText("#events", "refused\n" + text);
   }
 
   private String healthWarning(String node) {
