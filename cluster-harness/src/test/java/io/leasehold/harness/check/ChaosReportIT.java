@@ -43,7 +43,7 @@ final class ChaosReportIT {
 
   @Test
   void reportOfAShortPassingRunIsReadableInBothThemes() {
-    String output = run("--faults=pause --duration=6s --clients=0");
+    String output = run("--faults=pause --duration=10s --clients=0");
 
     ReportPage page = openSoundReport("report-of-a-short-run");
 
