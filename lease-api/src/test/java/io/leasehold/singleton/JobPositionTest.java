@@ -17,6 +17,7 @@ import io.leasehold.LeaseUnavailableException;
 import io.leasehold.SavedCheckpoint;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -104,6 +105,40 @@ final class JobPositionTest extends OperatedJobBase {
     await(busy.release());
     assertThat(stored("/position")).contains("second");
     assertThat(info().lastSuccess()).isPresent();
+  }
+
+  @Test
+  void manySavesThatWaitForTheLeaseAllTakeEffect() {
+    Lease busy = hold("/position");
+    task =
+        run -> {
+          for (int page = 1; page <= 20_000; page++) {
+            var _ = run.checkpoint().saveAsync("page " + page);
+          }
+          return completedStage(null);
+        };
+    deploy("a", false, HOURLY);
+    await(busy.release());
+
+    assertThat(stored("/position")).contains("page 20000");
+    assertThat(info().lastSuccess()).isPresent();
+  }
+
+  @Test
+  void callbackOfACallDoesNotDelayLaterCalls() {
+    Lease busy = hold("/position");
+    lendPositions();
+    deploy("a", false, HOURLY);
+    Checkpoint position = positions.getFirst();
+    store.replace("Checkpoint.saveAsync", _ -> completedStage(null));
+    CompletionStage<Boolean> answeredInCallback =
+        position
+            .saveAsync("first")
+            .thenApply(_ -> position.saveAsync("third").toCompletableFuture().isDone());
+    var _ = position.saveAsync("second");
+    await(busy.release());
+
+    assertThat(await(answeredInCallback)).isTrue();
   }
 
   @Test

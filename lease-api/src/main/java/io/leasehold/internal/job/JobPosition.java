@@ -8,6 +8,7 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
 import io.leasehold.SavedCheckpoint;
+import io.leasehold.internal.concurrent.EventQueue;
 import io.leasehold.internal.provider.Arguments;
 import io.leasehold.internal.provider.RandomIds;
 import io.leasehold.internal.text.Quoted;
@@ -39,6 +40,9 @@ public final class JobPosition implements Checkpoint {
   /** Completes once the latest call is sent or has failed, which keeps the calls in order. */
   private final AtomicReference<CompletableFuture<Boolean>> latestCall =
       new AtomicReference<>(CompletableFuture.completedFuture(true));
+
+  /** Sends the waiting calls in a loop. Nested, a long queue would overflow the stack. */
+  private final EventQueue turns = new EventQueue();
 
   private volatile @Nullable Lease lease;
   private volatile @Nullable Checkpoint granted;
@@ -78,12 +82,17 @@ public final class JobPosition implements Checkpoint {
       return CompletableFuture.failedStage(notHeld());
     }
     CompletableFuture<Boolean> sent = new CompletableFuture<>();
-    return latestCall
-        .getAndSet(sent)
-        .thenCompose(_ -> grant())
-        .thenApply(call)
-        .whenComplete((_, _) -> sent.complete(true))
-        .thenCompose(Function.identity());
+    CompletableFuture<Boolean> mayAnswer = new CompletableFuture<>();
+    CompletableFuture<CompletionStage<T>> made =
+        latestCall.getAndSet(sent).thenCompose(_ -> grant()).thenApply(call);
+    Runnable passTurn =
+        () -> {
+          // Deferred, because the task's callback may wait for a later call.
+          turns.defer(() -> mayAnswer.complete(true));
+          sent.complete(true);
+        };
+    var _ = made.whenComplete((_, _) -> turns.execute(passTurn));
+    return mayAnswer.thenCompose(_ -> made).thenCompose(Function.identity());
   }
 
   private CompletionStage<Checkpoint> grant() {
