@@ -207,6 +207,22 @@ final class JobPauseTest extends OperatedJobBase {
   }
 
   @Test
+  void pauseDuringARetirementDoesNotPauseALaterJob() {
+    Singleton first = deploy("a", false, HOURLY);
+    CompletableFuture<Void> deletion = new CompletableFuture<>();
+    store.replace("Checkpoint.deleteAsync", call -> deletion.thenCompose(_ -> call.get()));
+    CompletionStage<Boolean> retired = first.retire();
+    time.runDue();
+    CompletionStage<Boolean> paused = jobs.pause(name, "ann");
+    time.runDue();
+    deletion.complete(null);
+
+    assertThat(await(retired)).isTrue();
+    assertThatThrownBy(() -> await(paused)).hasMessageContaining("by someone else");
+    assertThat(checkpoints()).isEmpty();
+  }
+
+  @Test
   void pauseAndResumeAfterARestoreRepeatNoTick() {
     Singleton first = deploy("a", false, HOURLY);
     String backup = stored("").orElseThrow();

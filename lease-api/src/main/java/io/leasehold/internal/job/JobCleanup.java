@@ -53,19 +53,24 @@ public record JobCleanup(LeaseProvider provider, LeaseSettings job) {
                 : deleteAll(checkpoint));
   }
 
-  /** The record goes after the position and the pause, so that no new job inherits them. */
+  /**
+   * The record goes after the position and the pause, so that no new job inherits them. An operator
+   * who has still seen the record saves a pause before the request's lease is free.
+   */
   private CompletionStage<Boolean> deleteAll(Checkpoint record) {
     return deleteOther(JobPosition.leaseOf(job.name()), it -> !it.text().startsWith(JobRecord.TAG))
-        .thenCombine(
-            deleteOther(
-                PauseSwitch.leaseOf(job.name()), it -> it.text().startsWith(JobRequest.TAG)),
-            Boolean::logicalAnd)
+        .thenCombine(deletePause(), Boolean::logicalAnd)
         .thenCompose(deleted ->
             deleted
                 ? deleteIf(record, it -> it.text().startsWith(JobRecord.TAG))
                     .thenCompose(_ -> deleteAnyRequest())
+                    .thenCompose(_ -> deletePause())
                     .thenApply(_ -> true)
                 : CompletableFuture.completedStage(false));
+  }
+
+  private CompletionStage<Boolean> deletePause() {
+    return deleteOther(PauseSwitch.leaseOf(job.name()), it -> it.text().startsWith(JobRequest.TAG));
   }
 
   /** Most jobs have no such checkpoint, which then costs no log entry. */
