@@ -24,8 +24,8 @@ public interface JobGroupStatistics {
 
   /**
    * Returns the keys that need attention, sorted: the invalid ones, and those of {@link #jobs} that
-   * are failing, stuck, or {@linkplain SingletonStatistics#overdue overdue} by more than ten
-   * minutes.
+   * are failing, stuck, refused their lease, or {@linkplain SingletonStatistics#overdue overdue} by
+   * more than ten minutes.
    */
   List<String> failingKeys();
 

@@ -43,6 +43,11 @@ final class KeyJob<T> implements GroupKey {
     return job.statistics().failing() && job.statistics().taskFailures() > 0;
   }
 
+  /** Returns whether the latest acquire has failed, as beyond a client's limit of leases. */
+  boolean isRefused() {
+    return job.state() == Singleton.State.RESTING && job.statistics().waiting();
+  }
+
   boolean isPaused() {
     return job.statistics().pausedSince().isPresent();
   }

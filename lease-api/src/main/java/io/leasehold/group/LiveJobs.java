@@ -67,7 +67,9 @@ final class LiveJobs implements JobGroupStatistics {
   @Override
   public List<String> failingKeys() {
     Stream<String> ofJobs =
-        all().stream().filter(it -> needsAttention(it.job.statistics())).map(it -> it.key);
+        all().stream()
+            .filter(it -> it.isRefused() || needsAttention(it.job.statistics()))
+            .map(it -> it.key);
     return Stream.concat(ofJobs, invalidKeys().keySet().stream()).distinct().sorted().toList();
   }
 

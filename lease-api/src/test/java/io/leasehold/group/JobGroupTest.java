@@ -8,11 +8,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.InvalidLeaseArgumentException;
+import io.leasehold.Lease;
 import io.leasehold.LeaseEvent;
+import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
 import io.leasehold.partition.Partitions;
 import io.leasehold.singleton.Jobs;
+import io.leasehold.testing.ForwardingProvider;
+import io.leasehold.testing.WithdrawnRights;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.LocalTime;
@@ -453,6 +457,38 @@ final class JobGroupTest extends GroupTestBase {
         .isEqualTo(started.size() - done.size());
     assertThat(moves).isEmpty();
     shared.stream().skip(1).forEach(this::assertComplete);
+  }
+
+  @Test
+  void keyWhoseLeaseIsRefusedIsNamedButAnOutageOfTheStoreNamesNone() {
+    addTenants(3);
+    WithdrawnRights rights = new WithdrawnRights();
+    rights.denying = true;
+    LeaseProvider node = cluster.node("a");
+    LeaseProvider limited =
+        new ForwardingProvider(node) {
+          @Override
+          public Lease lease(LeaseSettings settings) {
+            return (settings.name().endsWith("/t1") ? rights.on(node) : node).lease(settings);
+          }
+        };
+    JobGroup group =
+        start(
+            "a",
+            JobGroup.builder(limited, LeaseSettings.of(name, "a", TTL), () -> table, Tenant::id)
+                .schedule(Tenant::schedule));
+    advanceTo(65);
+    assertThat(ticksOf("t1")).isEmpty();
+    assertThat(group.statistics().failingKeys()).containsExactly("t1");
+
+    rights.denying = false;
+    advanceTo(245);
+    assertThat(ticksOf("t1")).endsWith(240L);
+    assertThat(group.statistics().failingKeys()).isEmpty();
+
+    cluster.disconnect("a");
+    advanceTo(300);
+    assertThat(group.statistics().failingKeys()).isEmpty();
   }
 
   @Test
