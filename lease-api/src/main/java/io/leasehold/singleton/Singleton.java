@@ -98,6 +98,7 @@ public final class Singleton implements AutoCloseable {
   private final AtomicReference<@Nullable Candidacy> stopped = new AtomicReference<>();
 
   /** Not a method, so that it also works on a test's spy, which is a copy of this object. */
+  @SuppressWarnings("UnnecessaryLambda")
   private final Supplier<Optional<Candidacy>> latestStart = () -> Optional.ofNullable(latest);
 
   private Singleton(Builder options, Task task) {

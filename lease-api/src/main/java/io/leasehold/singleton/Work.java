@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 interface Work {
 
   /**
+   * How the work has ended.
+   *
    * @param failure null also for an interrupt that only acknowledges a cancellation
    * @param moves whether to queue for the lease again immediately
    */

@@ -1,5 +1,7 @@
 package io.leasehold.internal.job;
 
+import static java.util.Objects.requireNonNull;
+
 import io.leasehold.Checkpoint;
 import io.leasehold.Lease;
 import io.leasehold.LeaseLimits;
@@ -164,7 +166,7 @@ public final class JobPosition implements Checkpoint {
   public boolean finish(Runnable wake) {
     boolean first = !finished;
     finished = true;
-    CompletableFuture<Boolean> latest = latestCall.get();
+    CompletableFuture<Boolean> latest = requireNonNull(latestCall.get());
     boolean sent = latest.isDone();
     if (first && !sent) {
       var _ = latest.thenRun(wake);
