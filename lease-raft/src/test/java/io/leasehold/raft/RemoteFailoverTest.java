@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Member selection and failover of a whole client, in virtual time. */
 final class RemoteFailoverTest {
@@ -477,8 +478,8 @@ final class RemoteFailoverTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, 500 2000 2000", "1024, 500 500 500 500 500 500"})
-  void longListsAreCompleteAndShortRowsTakeFewerReads(int valueBytes, String limits) {
+  @ValueSource(ints = {0, 1_024})
+  void longListsAreCompleteAndShortRowsEnlargeNoRead(int valueBytes) {
     RemoteLeases client = members.connect("n1:1");
     IntStream.range(0, 2_600)
         .mapToObj(i -> LeaseSettings.of("n" + i, "a", TTL).withValue("v".repeat(valueBytes)))
@@ -492,15 +493,15 @@ final class RemoteFailoverTest {
     assertThat(all).hasSize(2_600).isSorted().doesNotHaveDuplicates();
     assertThat(members.requests)
         .filteredOn(request -> request.getRead().hasPage())
-        .map(request -> String.valueOf(request.getRead().getPage().getLimit()))
-        .containsExactly(limits.split(" "));
+        .map(request -> request.getRead().getPage().getLimit())
+        .containsExactly(500, 500, 500, 500, 500, 500);
     assertThat(members.result(client.inspector().list("", 501)))
         .extracting(LeaseStatus::name)
         .isEqualTo(all.subList(0, 501));
   }
 
   @Test
-  void longPageLeavesRoomForALookup() {
+  void pageLeavesRoomForALookup() {
     RemoteLeases client = members.connect("n1:1");
     IntStream.range(0, 600).forEach(i -> members.held(client, "n" + i, TTL));
     members.queryTime = Duration.ofMillis(200);
@@ -513,6 +514,6 @@ final class RemoteFailoverTest {
     assertThat(members.requests)
         .filteredOn(request -> request.getRead().hasPage() || request.getRead().hasFind())
         .map(request -> request.getRead().getPage().getLimit())
-        .containsExactly(500, 2_000, 0);
+        .containsExactly(500, 500, 0);
   }
 }

@@ -10,6 +10,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A TCP proxy to a loopback server. It can be stalled: data sent during a stall is delivered after
@@ -23,6 +24,7 @@ public final class CuttableLink implements AutoCloseable {
   private final Set<Socket> silenced = ConcurrentHashMap.newKeySet();
   private final Gate toServer = new Gate();
   private final Gate toClient = new Gate();
+  private volatile long nanosPerByte;
 
   private CuttableLink(int target, ServerSocket listener) {
     this.target = target;
@@ -59,6 +61,11 @@ public final class CuttableLink implements AutoCloseable {
   /** Stalls traffic from the server to the client. */
   public void deafen() {
     toClient.set(false);
+  }
+
+  /** Limits the rate of each connection, in each direction. */
+  public void limitTo(int bytesPerSecond) {
+    nanosPerByte = TimeUnit.SECONDS.toNanos(1) / bytesPerSecond;
   }
 
   /** Drops all data of the open connections permanently; new connections work. */
@@ -112,6 +119,7 @@ public final class CuttableLink implements AutoCloseable {
       InputStream in = from.getInputStream();
       OutputStream out = to.getOutputStream();
       for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
+        TimeUnit.NANOSECONDS.sleep(length * nanosPerByte);
         gate.pass();
         if (!silenced.contains(from)) {
           out.write(buffer, 0, length);

@@ -40,9 +40,6 @@ final class ReadQueue {
 
   private static final int ROWS_PER_READ_MIN = 10;
 
-  /** A longer page has shorter rows. It counts as this many, so that it leaves room for lookups. */
-  private static final int ROWS_PER_PAGE_MAX = ROWS_IN_FLIGHT_MAX / 2;
-
   /**
    * The limit on identical queries in flight. Further ones wait, and then share one request. A
    * member runs a client's queries in sequence, so the callers of a busy lock would otherwise queue
@@ -168,7 +165,7 @@ final class ReadQueue {
       this.rows =
           Math.max(
               ROWS_PER_READ_MIN,
-              Math.min(query.getPage().getLimit(), ROWS_PER_PAGE_MAX)
+              query.getPage().getLimit()
                   + query.getClaims().getLimit()
                   + query.getCheckpointPage().getLimit());
     }

@@ -10,7 +10,6 @@ import io.leasehold.store.core.SessionId;
 import io.leasehold.store.protocol.LeaseReading;
 import io.leasehold.store.protocol.LeaseStore;
 import io.leasehold.store.protocol.codec.ClientCodec;
-import io.leasehold.store.protocol.proto.ClientProtos.LeasePage;
 import io.leasehold.store.protocol.proto.ClientProtos.Read;
 import io.leasehold.store.protocol.proto.ClientProtos.Response;
 import java.util.ArrayList;
@@ -24,28 +23,11 @@ import java.util.stream.Stream;
 record RemoteView(ReadQueue reads, Transport.Barrier barrier) implements Transport.View {
 
   /**
-   * The rows of a list's first read. A watch's page must fit in it, because the watch needs a
-   * single log index for the page.
+   * The most rows per read. A watch's page must fit in one read, because the watch needs a single
+   * log index for the page. A read asks for no more after short rows, because the next ones may
+   * have 2 KB each. They must cross a slow link within one timeout, and renewals wait behind them.
    */
   private static final int CHUNK_ROWS = ClientSettings.BATCH_SIZE;
-
-  /** Later reads of short rows grow to this size. Replies to renewals wait behind a chunk. */
-  private static final int CHUNK_BYTES = 256 << 10;
-
-  /** Keeps a chunk within the member's backlog limit, even if its rows are of the longest kind. */
-  private static final int CHUNK_ROWS_MAX = 2_000;
-
-  /** The result of one read, and the most rows for the next. */
-  private record Chunk(LeaseStore.Moment moment, int nextRows) {
-
-    static Chunk of(Response response) {
-      List<LeasePage.Lease> rows = response.getLeases().getLeasesList();
-      int longest = rows.stream().mapToInt(LeasePage.Lease::getSerializedSize).reduce(1, Math::max);
-      int fitting = CHUNK_BYTES / longest;
-      return new Chunk(
-          RemoteView.moment(response), Math.clamp(fitting, CHUNK_ROWS, CHUNK_ROWS_MAX));
-    }
-  }
 
   @Override
   public CompletionStage<LeaseStore.Moment> find(String name) {
@@ -55,7 +37,7 @@ record RemoteView(ReadQueue reads, Transport.Barrier barrier) implements Transpo
   @Override
   public CompletionStage<LeaseStore.Moment> page(String prefix, String after, int limit) {
     CompletableFuture<LeaseStore.Moment> result = new CompletableFuture<>();
-    readChunk(prefix, after, limit, CHUNK_ROWS, new ArrayList<>(), result);
+    readChunk(prefix, after, limit, new ArrayList<>(), result);
     return result;
   }
 
@@ -63,22 +45,20 @@ record RemoteView(ReadQueue reads, Transport.Barrier barrier) implements Transpo
       String prefix,
       String after,
       int limit,
-      int chunkRows,
       List<LeaseReading> rows,
       CompletableFuture<LeaseStore.Moment> result) {
-    int wanted = Math.min(chunkRows, limit - rows.size());
+    int wanted = Math.min(CHUNK_ROWS, limit - rows.size());
     Read.Page.Builder page =
         Read.Page.newBuilder().setPrefix(prefix).setAfter(after).setLimit(wanted);
     var _ =
         reads
-            .submit(barrier, Read.newBuilder().setPage(page), Chunk::of)
+            .submit(barrier, Read.newBuilder().setPage(page), RemoteView::moment)
             .thenAccept(chunk -> {
-              rows.addAll(chunk.moment().leases());
-              if (chunk.moment().leases().size() < wanted || rows.size() >= limit) {
-                result.complete(new LeaseStore.Moment(chunk.moment().index(), rows));
+              rows.addAll(chunk.leases());
+              if (chunk.leases().size() < wanted || rows.size() >= limit) {
+                result.complete(new LeaseStore.Moment(chunk.index(), rows));
               } else {
-                String last = rows.getLast().lease().name();
-                readChunk(prefix, last, limit, chunk.nextRows(), rows, result);
+                readChunk(prefix, rows.getLast().lease().name(), limit, rows, result);
               }
             })
             .exceptionally(failure -> {
