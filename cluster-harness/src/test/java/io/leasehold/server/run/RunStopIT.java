@@ -22,6 +22,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that {@code run} stops all processes of a real command before the next holder starts. */
 @EnabledOnOs(OS.LINUX)
@@ -75,7 +77,48 @@ final class RunStopIT extends RunTestBase {
 
     assertThat(survivors.join()).isEmpty();
     assertThat(run.join()).isEqualTo(124);
-    assertThat(runs.err()).contains("stopped background jobs", "200ms", "add `wait`");
+    assertThat(runs.err()).contains("stopped background jobs", "200ms", "`wait`");
+    assertThat(runs.err()).contains("(pid " + tree.get(1).pid() + ")");
+    assertThat(runs.err()).as("the daemon").doesNotContain("(pid " + tree.get(0).pid() + ")");
+  }
+
+  /** Runs a script that kills its watchdog and waits, which leaves the watchdog's child running. */
+  private int runWithWatchdog(String prefix, String cleanUp) {
+    String script =
+        """
+        cd "$0"
+        (%s sh -c 'echo $$ > pid; exec sleep 987'; kill $$) 2> /dev/null & watchdog=$!
+        until [ -s pid ] && grep -q sleep /proc/$(cat pid)/comm; do sleep 0.01; done
+        kill $watchdog; wait
+        """
+                .formatted(prefix)
+            + cleanUp;
+    return runs.run("--kill-after=1s", "--", "sh", "-c", script, directory.toString()).join();
+  }
+
+  @Test
+  void leftoverOfAWatchdogIsNamedWithoutItsArguments() throws Exception {
+    assertThat(runWithWatchdog("", "")).isEqualTo(124);
+
+    String pid = Files.readString(directory.resolve("pid")).strip();
+    assertThat(runs.err())
+        .contains("exited: \"sleep\" (pid " + pid + ");", "kill that process itself", "`setsid`")
+        .hasLineCount(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"setsid,''", "'',kill $(cat pid)"})
+  void remediesForTheLeftoverOfAWatchdogWork(String prefix, String cleanUp) {
+    assertThat(runWithWatchdog(prefix, cleanUp)).isZero();
+    assertThat(runs.err()).isEmpty();
+  }
+
+  @Test
+  void manyBackgroundJobsAreCounted() {
+    String script = "for i in 1 2 3 4 5 6 7; do sleep 120 & done";
+
+    assertThat(runs.run("--kill-after=100ms", "--", "sh", "-c", script).join()).isEqualTo(124);
+    assertThat(runs.err()).containsPattern("exited: ([^,]+ \\(pid \\d+\\),? ){5}and 2 more;");
   }
 
   @Test

@@ -30,6 +30,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Acquires a lease, runs a command, and releases the lease once all its processes are gone. */
 public final class GuardedCommand {
@@ -42,6 +43,7 @@ public final class GuardedCommand {
 
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
   private static final int FAILURES_BEFORE_REPORT = 2;
+  private static final int JOBS_NAMED_MAX = 5;
 
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
   private static final long WAIT_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -336,10 +338,11 @@ public final class GuardedCommand {
                 builder, wrapper.prefix(), () -> Supervisor.timeLeft(lease), messages)) {
       onStart.accept(loss);
       relay.catchSuspension();
-      Supervisor.State end = supervise(lease, tree, relay, loss);
+      Supervisor supervisor = new Supervisor(lease, tree, System::nanoTime, killAfter);
+      Supervisor.State end = supervise(supervisor, tree, relay, loss);
       if (end != Supervisor.State.LOST && !tree.wasKilledByWatchdog()) {
         return end == Supervisor.State.CUT_SHORT
-            ? reportCutShort(tree.exitCode())
+            ? reportCutShort(supervisor.overdueJobs(), tree.exitCode())
             : tree.exitCode();
       }
       // Reported last, because a write to a full stderr pipe blocks.
@@ -357,10 +360,19 @@ public final class GuardedCommand {
     }
   }
 
-  private int reportCutShort(int exitCode) {
+  private int reportCutShort(List<String> jobs, int exitCode) {
+    String named = jobs.stream().limit(JOBS_NAMED_MAX).collect(Collectors.joining(", "));
+    String more =
+        jobs.size() > JOBS_NAMED_MAX ? " and " + (jobs.size() - JOBS_NAMED_MAX) + " more" : "";
     messages.accept(
-        "stopped background jobs that were still running %s after the command exited; add `wait` to the script, or raise --kill-after"
-            .formatted(DurationFormat.compact(killAfter)));
+        ("stopped background jobs that were still running %s after the command exited%s; if a job"
+                + " must finish, `wait` for it in the shell that starts it, or raise --kill-after;"
+                + " otherwise kill that process itself, not only its parent%s")
+            .formatted(
+                DurationFormat.compact(killAfter),
+                jobs.isEmpty() ? "" : ": " + named + more,
+                // Only /proc shows that a process has left the session.
+                ProcFs.isAvailable() ? ", or start it with `setsid`" : ""));
     return exitCode == 0 ? CUT_SHORT : exitCode;
   }
 
@@ -370,8 +382,10 @@ public final class GuardedCommand {
   }
 
   private Supervisor.State supervise(
-      Lease lease, ProcessTree tree, Signals.Relay relay, CompletableFuture<LeaseLost> loss) {
-    Supervisor supervisor = new Supervisor(lease, tree, System::nanoTime, killAfter);
+      Supervisor supervisor,
+      ProcessTree tree,
+      Signals.Relay relay,
+      CompletableFuture<LeaseLost> loss) {
     CompletableFuture<Void> _ = loss.thenAccept(lost -> supervisor.lost(lost.reason()));
     for (long polls = 1; ; polls++) {
       tree.poll();

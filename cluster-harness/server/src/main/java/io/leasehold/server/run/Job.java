@@ -1,5 +1,7 @@
 package io.leasehold.server.run;
 
+import java.util.List;
+
 /** A command and the processes that it started. */
 interface Job {
 
@@ -11,6 +13,9 @@ interface Job {
 
   /** Whether a process is running in the command's session. A daemon has left that session. */
   boolean hasBackgroundJobs();
+
+  /** Returns the name and id of each process that counts for {@link #hasBackgroundJobs}. */
+  List<String> describeBackgroundJobs();
 
   /** Whether a process that was asked to shut down is still running and may be cleaning up. */
   boolean isShuttingDown();

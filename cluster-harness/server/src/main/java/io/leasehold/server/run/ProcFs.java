@@ -1,6 +1,7 @@
 package io.leasehold.server.run;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.math.BigInteger;
@@ -48,6 +49,11 @@ final class ProcFs {
     String hex = field(read(process, "status"), "SigIgn");
     BigInteger mask = hex.isEmpty() ? BigInteger.ZERO : new BigInteger(hex, 16);
     return signal -> mask.testBit(signal.number() - 1);
+  }
+
+  /** Returns the name that {@code ps} shows, which is a script's own and not its interpreter's. */
+  static String name(ProcessHandle process) {
+    return new String(read(process, "comm").getBytes(ISO_8859_1), UTF_8).strip();
   }
 
   static String realUser(ProcessHandle process) {

@@ -1,6 +1,7 @@
 package io.leasehold.server.run;
 
 import io.leasehold.internal.platform.OperatingSystem;
+import io.leasehold.internal.text.Quoted;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -220,12 +221,30 @@ final class ProcessTree implements Job, AutoCloseable {
     return shuttingDown.stream().anyMatch(ProcFs::isRunning);
   }
 
-  /** The command shares this process's session, unless it has started its own. */
   @Override
   public boolean hasBackgroundJobs() {
+    return isAnyRunning(inCommandsSession());
+  }
+
+  /** Leaves out the arguments, which may contain secrets. */
+  @Override
+  public List<String> describeBackgroundJobs() {
+    return findAll().stream()
+        .filter(inCommandsSession())
+        .map(process -> Quoted.text(nameOf(process)) + " (pid " + process.pid() + ")")
+        .toList();
+  }
+
+  private static String nameOf(ProcessHandle process) {
+    String name = ProcFs.name(process);
+    return name.isEmpty() ? process.info().command().orElse("") : name;
+  }
+
+  /** The command shares this process's session, unless it has started its own. */
+  private Predicate<ProcessHandle> inCommandsSession() {
     List<String> sessions =
         List.of(ProcFs.session(ProcessHandle.current()), Long.toString(root.pid()));
-    return isAnyRunning(process -> sessions.contains(ProcFs.session(process)));
+    return process -> sessions.contains(ProcFs.session(process));
   }
 
   @Override

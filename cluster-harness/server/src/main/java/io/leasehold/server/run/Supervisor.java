@@ -4,6 +4,7 @@ import io.leasehold.Lease;
 import io.leasehold.LeaseLost;
 import io.leasehold.time.Ticker;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Decides when a job is terminated and when it is killed. One thread calls {@link #poll}. */
@@ -33,6 +34,7 @@ final class Supervisor {
   private boolean exited;
   private long exitedNanos;
   private boolean cutShort;
+  private List<String> overdueJobs = List.of();
   private boolean terminated;
   private boolean stopping;
   private long stoppingNanos;
@@ -54,6 +56,13 @@ final class Supervisor {
   /** Cancels the grace period if the store has already freed the lease. Safe on any thread. */
   void lost(LeaseLost.Reason reason) {
     alreadyFree = reason != LeaseLost.Reason.UNREACHABLE && reason != LeaseLost.Reason.REVOKED;
+  }
+
+  /**
+   * Describes the processes that caused {@link State#CUT_SHORT}, as they were before any signal.
+   */
+  List<String> overdueJobs() {
+    return overdueJobs;
   }
 
   /** Returns how long the job may run without another renewal, or zero after a loss. */
@@ -84,6 +93,7 @@ final class Supervisor {
         return State.RUNNING;
       }
       cutShort = true;
+      overdueJobs = job.describeBackgroundJobs();
     }
     // Counted from the last successful check, so that a pause of this process uses up the grace.
     boolean overdue = !held && (alreadyFree || nowNanos - lastHeldNanos >= lossGraceNanos);

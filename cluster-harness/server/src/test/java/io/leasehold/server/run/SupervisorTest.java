@@ -65,6 +65,7 @@ final class SupervisorTest {
     job.background = false;
     job.gone = true;
     assertThat(supervisor.poll(false)).isEqualTo(State.CUT_SHORT);
+    assertThat(supervisor.overdueJobs()).containsExactly("sleep");
   }
 
   @Test
@@ -166,6 +167,11 @@ final class SupervisorTest {
     @Override
     public boolean hasBackgroundJobs() {
       return background;
+    }
+
+    @Override
+    public List<String> describeBackgroundJobs() {
+      return background && signals.isEmpty() ? List.of("sleep") : List.of();
     }
 
     @Override
