@@ -92,10 +92,11 @@ import org.jspecify.annotations.Nullable;
  * <h2>Large sessions</h2>
  *
  * <p>When a session with more than 1,000 leases closes or expires, the leader ends them gradually.
- * That can take long, and slows other requests. Another owner can acquire such a lease immediately,
- * but listings and watches show it as held, and queued callers wait. If a close leaves any lease to
- * expire, the node releases the others itself, and those that remain after {@code close-timeout}
- * expire too.
+ * The same can happen to smaller sessions that close together, if they have more than 2,000 leases
+ * in all. A queued acquire counts as a lease. A gradual end can take long, and slows other
+ * requests. Another owner can acquire such a lease immediately, but listings and watches show it as
+ * held, and queued callers wait. If a close leaves any lease to expire, the node releases the
+ * others itself, and those that remain after {@code close-timeout} expire too.
  *
  * <p>If more than 100 hand-overs, revocations or expiries affect a session between two of its
  * requests, the node may have to read all its leases again. It extends no deadline during this
