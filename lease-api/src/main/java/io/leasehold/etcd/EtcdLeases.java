@@ -28,10 +28,11 @@ import io.leasehold.time.ExecutorTimer;
  *
  * <p>Requires etcd 3.4.31, 3.5.13, 3.6 or later: with older versions, a stalled leader can give a
  * lease two holders. On first use, the provider queries each member at its advertised client URL,
- * and acquires wait up to a second for the responses. While a member is known to be older, acquires
- * fail with a {@code LeaseUnavailableException}, and repeat the query at most every 30 s. A member
- * whose version cannot be read within 30 s passes. Restoring an etcd snapshot lowers the tokens
- * unless the revision is bumped; see docs/integrations.md.
+ * and acquires wait up to a second for the responses. A response counts for the member that sent
+ * it, and one from another cluster is ignored. While a member is known to be older, acquires fail
+ * with a {@code LeaseUnavailableException}, and repeat the query at most every 30 s. A member whose
+ * version cannot be read within 30 s passes. Restoring an etcd snapshot lowers the tokens unless
+ * the revision is bumped; see docs/integrations.md.
  *
  * <p>An unanswered request is sent up to four times, so leases survive a silent follower. After 512
  * requests without any response, the provider holds further ones back, because jetcd keeps every

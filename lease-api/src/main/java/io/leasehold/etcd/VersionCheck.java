@@ -3,16 +3,17 @@ package io.leasehold.etcd;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.cluster.Member;
+import io.etcd.jetcd.cluster.MemberListResponse;
 import io.grpc.Context;
 import io.leasehold.internal.claims.RequestRejectedException;
 import io.leasehold.internal.concurrent.ShutdownSafeLogger;
 import io.leasehold.internal.text.Quoted;
 import io.leasehold.time.Timer;
-import java.net.URI;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -123,7 +124,7 @@ final class VersionCheck implements AutoCloseable {
     var _ =
         new Hedging(timer, new CallWindow(timer), ROUND)
             .send(() -> client.getClusterClient().listMember())
-            .thenComposeAsync(cluster -> query(cluster.getMembers()), calls::run)
+            .thenComposeAsync(this::query, calls::run)
             .whenComplete((_, failure) -> {
               if (failure != null && tooOld.isEmpty() && !open.isCancelled()) {
                 LOGGER.log(
@@ -135,32 +136,66 @@ final class VersionCheck implements AutoCloseable {
             });
   }
 
-  private CompletableFuture<Void> query(List<Member> members) {
-    tooOld.keySet().retainAll(members.stream().map(Member::getId).toList());
+  /** Fails unless every member that has a client URL reports its version. */
+  private CompletableFuture<Void> query(MemberListResponse cluster) {
+    tooOld.keySet().retainAll(cluster.getMembers().stream().map(Member::getId).toList());
+    Set<Long> responded = ConcurrentHashMap.newKeySet();
+    List<Member> members =
+        cluster.getMembers().stream().filter(member -> !member.getClientURIs().isEmpty()).toList();
     return CompletableFuture.allOf(
-        members.stream()
-            .filter(member -> !member.getClientURIs().isEmpty())
-            .map(this::query)
-            .toArray(CompletableFuture<?>[]::new));
+            members.stream()
+                .map(member -> query(cluster, member, responded))
+                .toArray(CompletableFuture<?>[]::new))
+        .thenRun(() -> {
+          for (Member member : members) {
+            if (!responded.contains(member.getId())) {
+              throw new IllegalStateException(
+                  "the advertised URL of %s leads to another server: %s"
+                      .formatted(Quoted.text(member.getName()), member.getClientURIs().getFirst()));
+            }
+          }
+        });
   }
 
-  private CompletableFuture<Void> query(Member member) {
-    URI advertised = member.getClientURIs().getFirst();
+  /**
+   * An advertised URL can lead to another member, or to another cluster, as localhost often does.
+   * The response's header tells who sent it.
+   */
+  private CompletableFuture<Void> query(
+      MemberListResponse cluster, Member asked, Set<Long> responded) {
+    long clusterId = cluster.getHeader().getClusterId();
+    // etcd's gRPC proxy lists itself instead of the members, without any ids.
+    boolean proxied = clusterId == 0;
     return client
         .getMaintenanceClient()
-        .statusMember("ip:///" + advertised.getRawAuthority())
-        .thenAccept(status -> record(member, status.getVersion()));
+        .statusMember("ip:///" + asked.getClientURIs().getFirst().getRawAuthority())
+        .thenAccept(status -> {
+          if (proxied || status.getHeader().getClusterId() == clusterId) {
+            long sender = proxied ? asked.getId() : status.getHeader().getMemberId();
+            responded.add(sender);
+            record(sender, nameOf(sender, cluster), status.getVersion());
+          }
+        });
   }
 
-  private void record(Member member, String version) {
+  /** A member that has joined since the listing is named by its id, as etcdctl prints it. */
+  private static String nameOf(long id, MemberListResponse cluster) {
+    return cluster.getMembers().stream()
+        .filter(member -> member.getId() == id)
+        .map(Member::getName)
+        .findAny()
+        .orElseGet(() -> Long.toHexString(id));
+  }
+
+  private void record(long id, String name, String version) {
     if (!isTooOld(version)) {
-      tooOld.remove(member.getId());
+      tooOld.remove(id);
       return;
     }
     String reason =
         "etcd member %s runs version %s, in which a stalled leader can give a lease two holders; upgrade etcd to %s, or accept that risk with EtcdLeases.onAnyVersion"
-            .formatted(Quoted.text(member.getName()), Quoted.text(version), REQUIRED);
-    if (tooOld.put(member.getId(), reason) == null) {
+            .formatted(Quoted.text(name), Quoted.text(version), REQUIRED);
+    if (tooOld.put(id, reason) == null) {
       // A holder that acquired before this response sees no failure.
       LOGGER.log(System.Logger.Level.WARNING, "Acquires fail, because " + reason);
     }

@@ -11,6 +11,8 @@ import java.net.Proxy;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -35,17 +37,34 @@ public record EtcdProcess(ServerProcess process, String name, int port) implemen
   }
 
   static List<EtcdProcess> startCluster(Path directory, int size) {
-    List<Integer> peerPorts = Stream.generate(FreePorts::next).limit(size).toList();
+    return startCluster(
+        directory, Stream.generate(FreePorts::next).limit(size).toList(), port -> port);
+  }
+
+  /**
+   * @param advertised maps a member's client port to the one that it advertises
+   */
+  static List<EtcdProcess> startCluster(
+      Path directory, List<Integer> ports, IntUnaryOperator advertised) {
+    List<Integer> peerPorts = Stream.generate(FreePorts::next).limit(ports.size()).toList();
     String cluster =
         peerPorts.stream().map(port -> nameFor(port) + "=" + urlFor(port)).collect(joining(","));
     List<EtcdProcess> members =
-        peerPorts.stream().map(port -> startMember(directory, port, cluster)).toList();
+        IntStream.range(0, ports.size())
+            .mapToObj(i ->
+                startMember(
+                    directory,
+                    ports.get(i),
+                    advertised.applyAsInt(ports.get(i)),
+                    peerPorts.get(i),
+                    cluster))
+            .toList();
     members.forEach(member -> member.process.awaitReady(member::isHealthy));
     return members;
   }
 
-  private static EtcdProcess startMember(Path directory, int peerPort, String cluster) {
-    int port = FreePorts.next();
+  private static EtcdProcess startMember(
+      Path directory, int port, int advertisedPort, int peerPort, String cluster) {
     String name = nameFor(peerPort);
     ServerProcess process =
         ServerProcess.start(
@@ -54,7 +73,7 @@ public record EtcdProcess(ServerProcess process, String name, int port) implemen
             "--name=" + name,
             "--data-dir=" + directory.resolve(name),
             "--listen-client-urls=" + urlFor(port),
-            "--advertise-client-urls=" + urlFor(port),
+            "--advertise-client-urls=" + urlFor(advertisedPort),
             "--listen-peer-urls=" + urlFor(peerPort),
             "--initial-advertise-peer-urls=" + urlFor(peerPort),
             "--initial-cluster=" + cluster,
@@ -65,6 +84,24 @@ public record EtcdProcess(ServerProcess process, String name, int port) implemen
             "--unsafe-no-fsync",
             "--log-level=error");
     return new EtcdProcess(process, name, port);
+  }
+
+  /** Starts a gRPC proxy to this member, which lists itself as the cluster's only member. */
+  EtcdProcess startProxy(Path directory) {
+    int proxyPort = FreePorts.next();
+    ServerProcess started =
+        ServerProcess.start(
+            directory,
+            Programs.path("etcd"),
+            "grpc-proxy",
+            "start",
+            "--endpoints=" + url(),
+            "--data-dir=" + directory.resolve("proxy"),
+            "--listen-addr=127.0.0.1:" + proxyPort,
+            "--advertise-client-url=" + urlFor(proxyPort));
+    EtcdProcess proxy = new EtcdProcess(started, "proxy", proxyPort);
+    started.awaitReady(proxy::isHealthy);
+    return proxy;
   }
 
   private static String nameFor(int peerPort) {

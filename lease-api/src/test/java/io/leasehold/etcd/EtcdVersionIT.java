@@ -18,12 +18,17 @@ import io.grpc.MethodDescriptor;
 import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseUnavailableException;
+import io.leasehold.servers.Warnings;
+import io.leasehold.testing.FreePorts;
 import io.leasehold.time.VirtualTime;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongFunction;
+import java.util.logging.LogRecord;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -73,7 +78,7 @@ final class EtcdVersionIT {
   @ValueSource(strings = {"3.6.0", "unknown"})
   void fixedOrUnreadableVersionGrantsLeases(String reported) {
     version.set(reported);
-    try (Client client = reportingClient();
+    try (Client client = reportingClient(etcd);
         LeaseProvider leases = EtcdLeases.on(client);
         VersionCheck check = new VersionCheck(client, time)) {
       assertThat(check.admit(TTL)).succeedsWithin(TIMEOUT);
@@ -83,7 +88,7 @@ final class EtcdVersionIT {
 
   @Test
   void firstAcquireIsRejectedAndALaterOneNoticesTheUpgrade() {
-    try (Client client = reportingClient();
+    try (Client client = reportingClient(etcd);
         VersionCheck check = new VersionCheck(client, time)) {
       assertThat(awaitFailure(check.admit(TTL), TIMEOUT)).hasMessageContaining("3.5.12");
 
@@ -98,7 +103,7 @@ final class EtcdVersionIT {
   @Test
   void silentMemberDelaysOnlyTheFirstAcquiresAndShortLeasesLess() {
     etcd.process().pause();
-    try (Client client = reportingClient();
+    try (Client client = reportingClient(etcd);
         VersionCheck check = new VersionCheck(client, time)) {
       CompletionStage<Void> shortLease = check.admit(VersionCheck.WAIT_MAX);
       CompletionStage<Void> longLease = check.admit(TTL);
@@ -115,16 +120,73 @@ final class EtcdVersionIT {
     }
   }
 
+  @Test
+  void responseOfAnotherClusterIsIgnored(@TempDir Path directory) {
+    try (EtcdProcess own =
+            EtcdProcess.startCluster(directory, List.of(FreePorts.next()), _ -> etcd.port())
+                .getFirst();
+        Warnings log = Warnings.about(own.name());
+        Client client = reportingClient(own);
+        VersionCheck check = new VersionCheck(client, time)) {
+      assertThat(check.admit(TTL)).succeedsWithin(TIMEOUT);
+
+      assertThat(log.allLines())
+          .map(LogRecord::getMessage)
+          .singleElement()
+          .asString()
+          .contains("Cannot read the version", "leads to another server", etcd.url());
+    }
+  }
+
+  @Test
+  void responseCountsForTheMemberThatSentIt(@TempDir Path directory) {
+    int first = FreePorts.next();
+    int second = FreePorts.next();
+    List<EtcdProcess> members =
+        EtcdProcess.startCluster(
+            directory, List.of(first, second), port -> port == first ? second : first);
+    try (EtcdProcess outdated = members.getFirst();
+        EtcdProcess upgraded = members.getLast();
+        Client direct = Client.builder().endpoints(outdated.url()).build()) {
+      long id =
+          direct
+              .getMaintenanceClient()
+              .statusMember(outdated.url())
+              .join()
+              .getHeader()
+              .getMemberId();
+      Reporting versions = new Reporting(sender -> sender == id ? "3.5.12" : "3.6.0");
+      try (Client client =
+              Client.builder().endpoints(upgraded.url()).interceptor(versions).build();
+          VersionCheck check = new VersionCheck(client, time)) {
+        assertThat(awaitFailure(check.admit(TTL), TIMEOUT))
+            .hasMessageContainingAll(outdated.name(), "3.5.12");
+      }
+    }
+  }
+
+  @Test
+  void outdatedMemberBehindAProxyFailsAcquires(@TempDir Path directory) {
+    try (EtcdProcess proxy = etcd.startProxy(directory);
+        Client client = reportingClient(proxy);
+        VersionCheck check = new VersionCheck(client, time)) {
+      assertThat(awaitFailure(check.admit(TTL), TIMEOUT)).hasMessageContaining("3.5.12");
+    }
+  }
+
   private static boolean fails(CompletionStage<?> stage) {
     return stage.handle((_, failure) -> failure != null).toCompletableFuture().join();
   }
 
-  private Client reportingClient() {
-    return Client.builder().endpoints(etcd.url()).interceptor(new Reporting(version)).build();
+  private Client reportingClient(EtcdProcess server) {
+    return Client.builder()
+        .endpoints(server.url())
+        .interceptor(new Reporting(_ -> version.get()))
+        .build();
   }
 
   /** Replaces the version in the server's status, because only one etcd is installed. */
-  private record Reporting(AtomicReference<String> version) implements ClientInterceptor {
+  private record Reporting(LongFunction<String> versionOfMember) implements ClientInterceptor {
 
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(
@@ -139,7 +201,11 @@ final class EtcdVersionIT {
                 public void onMessage(R message) {
                   super.onMessage(
                       message instanceof StatusResponse status
-                          ? (R) status.toBuilder().setVersion(version.get()).build()
+                          ? (R)
+                              status.toBuilder()
+                                  .setVersion(
+                                      versionOfMember.apply(status.getHeader().getMemberId()))
+                                  .build()
                           : message);
                 }
               },
