@@ -94,6 +94,7 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
    */
   @Override
   public CompletionStage<Boolean> acquire(Consumer<Optional<Throwable>> leaseLostCallback) {
+    system.singletons().beforeAcquire(pekko);
     losses.open();
     return acquireHolding((result, delivered) -> losses.put(leaseLostCallback, result, delivered));
   }
@@ -146,7 +147,7 @@ final class PekkoLease extends org.apache.pekko.coordination.lease.javadsl.Lease
     lastRelease = outcome;
     if (lease.checkAlive()) {
       CompletableFuture<?> stopped =
-          SingletonWatcher.whenStopped(pekko.leaseName(), actors).toCompletableFuture();
+          SingletonWatcher.whenStopped(system.singletons().under(pekko), actors);
       if (!stopped.isDone()) {
         releaseSent = stopped.thenRun(() -> sendRelease(outcome));
         return outcome;

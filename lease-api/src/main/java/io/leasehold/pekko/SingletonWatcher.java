@@ -1,13 +1,10 @@
 package io.leasehold.pekko;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
-import java.util.Optional;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.ActorRef;
-import org.apache.pekko.actor.ActorRefWithCell;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.Terminated;
@@ -29,39 +26,24 @@ final class SingletonWatcher extends UntypedAbstractActor {
     this.stopped = stopped;
   }
 
-  /** Completes when no singleton runs under the named lease; immediately for other leases. */
-  static CompletionStage<?> whenStopped(String leaseName, ExtendedActorSystem system) {
-    Optional<ActorRef> singleton = find(leaseName, system);
-    if (singleton.isEmpty()) {
-      return completedFuture(null);
-    }
+  /** Completes when all the singletons have stopped; immediately if there are none. */
+  static CompletableFuture<?> whenStopped(List<ActorRef> singletons, ExtendedActorSystem system) {
+    return CompletableFuture.allOf(
+        singletons.stream()
+            .map(singleton -> watch(singleton, system).toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  private static CompletionStage<?> watch(ActorRef singleton, ExtendedActorSystem system) {
     CompletableFuture<Void> stopped = new CompletableFuture<>();
     try {
       system.systemActorOf(
-          Props.create(SingletonWatcher.class, singleton.get(), stopped),
+          Props.create(SingletonWatcher.class, singleton, stopped),
           "leasehold-singleton-watcher-" + UUID.randomUUID());
       return stopped;
     } catch (IllegalStateException terminating) {
       return system.getWhenTerminated();
     }
-  }
-
-  /** The lease name ends with the manager's path; the singleton is its only named child. */
-  private static Optional<ActorRef> find(String leaseName, ExtendedActorSystem system) {
-    String prefix = system.name() + "-singleton-";
-    // Inspect the manager's children directly. An actor selection sends Identify, to which a busy
-    // singleton does not respond.
-    if (leaseName.startsWith(prefix)
-        && system.provider().resolveActorRef(leaseName.substring(prefix.length()))
-            instanceof ActorRefWithCell manager) {
-      for (var children = manager.children().iterator(); children.hasNext(); ) {
-        ActorRef child = children.next();
-        if (!child.path().name().startsWith("$")) {
-          return Optional.of(child);
-        }
-      }
-    }
-    return Optional.empty();
   }
 
   @Override

@@ -31,11 +31,13 @@ final class SystemLeases implements Extension {
   private static final Id ID = new Id();
 
   private final LeaseProvider leases;
+  private final Singletons singletons;
   private final Set<PekkoLease> used = ConcurrentHashMap.newKeySet();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-  private SystemLeases(LeaseProvider leases) {
+  private SystemLeases(LeaseProvider leases, Singletons singletons) {
     this.leases = leases;
+    this.singletons = singletons;
   }
 
   static SystemLeases of(ActorSystem system) {
@@ -57,6 +59,10 @@ final class SystemLeases implements Extension {
 
   Optional<TimedLease> timedLease(String name, String owner) {
     return leases.timedLease(name, owner);
+  }
+
+  Singletons singletons() {
+    return singletons;
   }
 
   /** Registers a lease before it is acquired. */
@@ -133,7 +139,7 @@ final class SystemLeases implements Extension {
                   new ConfigurationException(
                       "No lease provider is configured; create the ActorSystem with"
                           + " LeaseholdSetup.of(leases)"));
-      SystemLeases made = new SystemLeases(leases);
+      SystemLeases made = new SystemLeases(leases, new Singletons(system));
       made.register(system);
       return made;
     }

@@ -43,7 +43,7 @@
  * <p><b>Fencing tokens.</b> Pekko's interface has none. Read the token through a handle with the
  * same name and owner: {@code leases.lease(LeaseSettings.of(name, owner, ttl)).fencingToken()}. The
  * owner is {@code Cluster.get(system).selfAddress().hostPort()}. For the singleton manager {@code
- * orders}, the name is {@code "shop-singleton-pekko://shop/user/orders"}.
+ * orders}, the default name is {@code "shop-singleton-pekko://shop/user/orders"}.
  *
  * <p><b>Shutdown.</b> A lease is released only after its actors have stopped. If the provider
  * closes before that, the lease is left to expire. Do not close the provider from a separate

@@ -3,6 +3,7 @@ package io.leasehold.pekko;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
 import io.leasehold.memory.InMemoryCluster;
@@ -10,6 +11,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.AbstractActor;
@@ -23,8 +26,12 @@ import org.apache.pekko.cluster.sharding.ClusterShardingSettings;
 import org.apache.pekko.cluster.sharding.ShardRegion;
 import org.apache.pekko.cluster.singleton.ClusterSingletonManager;
 import org.apache.pekko.cluster.singleton.ClusterSingletonManagerSettings;
+import org.apache.pekko.coordination.lease.LeaseUsageSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import scala.concurrent.duration.FiniteDuration;
 
 /**
  * Pekko's cluster singleton and sharding on two nodes. The cases are reimplemented from {@code
@@ -56,9 +63,11 @@ final class PekkoClusterIT {
   private final InMemoryCluster leases = InMemoryCluster.inRealTime();
   private final List<PekkoNode> nodes = new ArrayList<>();
   private final List<String> history = new CopyOnWriteArrayList<>();
+  private final CompletableFuture<Boolean> mayStop = new CompletableFuture<>();
 
   @AfterEach
   void end() {
+    mayStop.complete(true);
     nodes.forEach(PekkoNode::close);
     leases.close();
   }
@@ -195,6 +204,106 @@ final class PekkoClusterIT {
     awaitHistory("n1 started", "n1 stopped", "n2 started");
     assertThat(Duration.ofNanos(System.nanoTime() - crashNanos)).isGreaterThanOrEqualTo(left);
     assertThat(stored(SINGLETON)).map(LeaseStatus::owner).hasValue(address(second));
+  }
+
+  /** A singleton that is busy with its first message until {@link #mayStop} completes. */
+  private final class SlowActor extends AbstractActor {
+
+    @Override
+    public void preStart() {
+      history.add("started");
+    }
+
+    @Override
+    public Receive createReceive() {
+      return receiveBuilder()
+          .matchAny(_ -> {
+            history.add("busy");
+            mayStop.join();
+          })
+          .build();
+    }
+  }
+
+  /** Starts a manager, whose lease has Pekko's default name if {@code leaseName} is empty. */
+  private ActorRef startSlowSingleton(PekkoNode node, String manager, String leaseName) {
+    LeaseUsageSettings lease =
+        new LeaseUsageSettings("leasehold.pekko", FiniteDuration.apply(2, TimeUnit.MINUTES));
+    return node.system()
+        .actorOf(
+            ClusterSingletonManager.props(
+                Props.create(SlowActor.class, SlowActor::new),
+                PoisonPill.getInstance(),
+                ClusterSingletonManagerSettings.create(node.system())
+                    .withLeaseSettings(lease.withLeaseName(leaseName))),
+            manager);
+  }
+
+  private void downWhileBusy(PekkoNode node, String manager) {
+    node.system()
+        .actorSelection("/user/" + manager + "/singleton")
+        .tell("work", ActorRef.noSender());
+    await("the singleton is busy").atMost(LIMIT).until(() -> history.contains("busy"));
+    Cluster cluster = Cluster.get(node.system());
+    cluster.down(cluster.selfAddress());
+    await("the node is down").atMost(LIMIT).until(cluster::isTerminated);
+  }
+
+  private void assertKeptUntilTheSingletonStops(String leaseName) {
+    Lease rival = leases.node("rival").lease(LeaseSettings.of(leaseName, "rival", LIMIT));
+    assertThat(rival.acquire(Duration.ofSeconds(1))).succeedsWithin(LIMIT).isEqualTo(false);
+
+    CompletionStage<Boolean> acquired = rival.acquire(LIMIT);
+    mayStop.complete(true);
+
+    assertThat(acquired).succeedsWithin(LIMIT).isEqualTo(true);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "orders", "shop-singleton-orders"})
+  void downedNodeKeepsTheLeaseUntilItsSingletonHasStopped(String leaseName) {
+    PekkoNode first = join("n1", "");
+    var _ = join("n2", "");
+    // This release searches for managers before the singleton's exists.
+    var earlier = first.lease("printer", address(first));
+    assertThat(earlier.acquire(_ -> {})).succeedsWithin(LIMIT).isEqualTo(true);
+    assertThat(earlier.release()).succeedsWithin(LIMIT);
+    var _ = startSlowSingleton(first, "orders", leaseName);
+    awaitHistory("started");
+
+    downWhileBusy(first, "orders");
+
+    assertKeptUntilTheSingletonStops(leaseName.isEmpty() ? SINGLETON : leaseName);
+  }
+
+  @Test
+  void sharedLeaseIsKeptUntilTheLastOfItsSingletonsHasStopped() {
+    PekkoNode node = join("n1", "");
+    var _ = startSlowSingleton(node, "a", "shared");
+    var _ = startSlowSingleton(node, "b", "shared");
+    var _ = startSlowSingleton(node, "c", "shared");
+    awaitHistory("started", "started", "started");
+
+    downWhileBusy(node, "b");
+
+    assertKeptUntilTheSingletonStops("shared");
+  }
+
+  @Test
+  void runningSingletonDelaysNoOtherRelease() {
+    PekkoNode node = join("n1", "");
+    var _ = startSlowSingleton(node, "orders", "orders");
+    ActorRef reports = startSlowSingleton(node, "reports", "reports");
+    awaitHistory("started", "started");
+    var own = node.lease("printer", address(node));
+    assertThat(own.acquire(_ -> {})).succeedsWithin(LIMIT).isEqualTo(true);
+
+    node.system().stop(reports);
+
+    assertThat(own.release()).succeedsWithin(LIMIT);
+    assertThat(stored("printer")).isEmpty();
+    await().atMost(LIMIT).until(() -> stored("reports").isEmpty());
+    assertThat(stored("orders")).isPresent();
   }
 
   private static ActorRef startShards(PekkoNode node, String name, List<String> history) {
