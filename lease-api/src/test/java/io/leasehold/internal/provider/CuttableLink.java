@@ -11,6 +11,7 @@ import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * A TCP proxy to a loopback server. It can be stalled: data sent during a stall is delivered after
@@ -119,7 +120,7 @@ public final class CuttableLink implements AutoCloseable {
       InputStream in = from.getInputStream();
       OutputStream out = to.getOutputStream();
       for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
-        TimeUnit.NANOSECONDS.sleep(length * nanosPerByte);
+        LockSupport.parkNanos(length * nanosPerByte);
         gate.pass();
         if (!silenced.contains(from)) {
           out.write(buffer, 0, length);
