@@ -41,15 +41,15 @@ final class ClosedLoop {
   }
 
   /** Starts a caller without a thread: each response triggers the next request. */
-  void startAsync(int id, Contender contender) {
-    Caller caller = new Caller(id, contender);
+  void startAsync(Contender contender) {
+    Caller caller = new Caller(contender);
     callers.add(caller);
     caller.cycleAsync();
   }
 
   /** Starts a caller on its own thread. */
-  void startBlocking(int id, Contender contender) {
-    Caller caller = new Caller(id, contender);
+  void startBlocking(Contender contender) {
+    Caller caller = new Caller(contender);
     callers.add(caller);
     Thread thread = new Thread(caller::cycleBlocking, "caller");
     thread.setDaemon(true);
@@ -75,14 +75,12 @@ final class ClosedLoop {
   }
 
   private final class Caller {
-    private final int id;
     private final Contender contender;
     private final CountDownLatch done = new CountDownLatch(1);
     private long lastResponse = clock.getAsLong();
     private boolean healthy;
 
-    Caller(int id, Contender contender) {
-      this.id = id;
+    Caller(Contender contender) {
       this.contender = contender;
     }
 

@@ -126,9 +126,9 @@ final class Worker {
     ClosedLoop loop = new ClosedLoop(System::nanoTime, backoff, run.start, run.end);
     for (CallerId id : run.callers) {
       if (run.blocking) {
-        loop.startBlocking(id.number, contender(id));
+        loop.startBlocking(contender(id));
       } else {
-        loop.startAsync(id.number, contender(id));
+        loop.startAsync(contender(id));
       }
     }
     return loop.finish(GRACE);

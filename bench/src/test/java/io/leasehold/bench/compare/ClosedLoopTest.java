@@ -47,7 +47,7 @@ final class ClosedLoopTest {
 
   @Test
   void missingResponseIsAFailure() throws InterruptedException {
-    loop.startAsync(0, new Timed(now, new CompletableFuture<>()));
+    loop.startAsync(new Timed(now, new CompletableFuture<>()));
     now.set(100 * MILLI);
 
     assertThat(loop.finish(Duration.ZERO).failures()).isEqualTo(1);
@@ -56,9 +56,9 @@ final class ClosedLoopTest {
   private Tally run(boolean blocking, CompletionStage<Boolean> response)
       throws InterruptedException {
     if (blocking) {
-      loop.startBlocking(0, new Timed(now, response));
+      loop.startBlocking(new Timed(now, response));
     } else {
-      loop.startAsync(0, new Timed(now, response));
+      loop.startAsync(new Timed(now, response));
     }
     return loop.finish(Duration.ofMinutes(1));
   }
