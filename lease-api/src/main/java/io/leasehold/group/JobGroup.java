@@ -8,7 +8,6 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.internal.concurrent.Restartable;
 import io.leasehold.internal.concurrent.RunningRecipe.Handle;
-import io.leasehold.internal.concurrent.RunningWork;
 import io.leasehold.internal.concurrent.Stop;
 import io.leasehold.internal.concurrent.ThreadContext;
 import io.leasehold.internal.job.JobOptions;
@@ -443,7 +442,7 @@ public final class JobGroup implements AutoCloseable {
       int count = partitions;
       var ofJobs = jobOptions;
       var ofWorker = workerOptions;
-      Timer used = RunningWork.timerOf(provider, timer);
+      Timer used = TimerUse.timerOf(provider, timer);
       ThreadContext context = ThreadContext.capture();
       boolean readsOnOwnThread =
           threads == null && TimerDecorator.virtualTimeBehind(used).isEmpty();

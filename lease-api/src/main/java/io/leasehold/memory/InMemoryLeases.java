@@ -12,7 +12,7 @@ import io.leasehold.internal.concurrent.RunningWork;
 import io.leasehold.internal.provider.Arguments;
 import io.leasehold.internal.provider.Lockable;
 import io.leasehold.internal.provider.RandomIds;
-import io.leasehold.internal.time.TimerDecorator;
+import io.leasehold.internal.time.TimerUse;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -35,7 +35,7 @@ public final class InMemoryLeases implements LeaseProvider {
   private final LeaseClient client;
   private final LeaseInspector inspector;
   private final Runnable closed;
-  private final RunningWork work;
+  private final RunningWork work = new RunningWork();
 
   /**
    * @param closed runs on every call of {@link #close()}
@@ -44,8 +44,7 @@ public final class InMemoryLeases implements LeaseProvider {
     this.client = client;
     this.inspector = new MemoryInspector(client);
     this.closed = closed;
-    boolean virtual = TimerDecorator.virtualTimeBehind(client.timer()).isPresent();
-    this.work = new RunningWork(RunningWork.DEFAULT_TICKS_MAX, virtual ? client.timer() : null);
+    TimerUse.offer(work, client.timer());
     RandomIds.reseed();
   }
 

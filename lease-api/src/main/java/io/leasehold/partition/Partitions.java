@@ -10,7 +10,6 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.LeaseSettings;
 import io.leasehold.internal.concurrent.Restartable;
 import io.leasehold.internal.concurrent.RunningRecipe.Handle;
-import io.leasehold.internal.concurrent.RunningWork;
 import io.leasehold.internal.concurrent.Stop;
 import io.leasehold.internal.concurrent.ThreadContext;
 import io.leasehold.internal.partition.LeaseNames;
@@ -471,7 +470,7 @@ public final class Partitions implements AutoCloseable {
               .retryInterval(retryInterval)
               .stopOnJvmShutdown(stopOnJvmShutdown)
               .random(random);
-      copy.timer = RunningWork.timerOf(provider, timer);
+      copy.timer = TimerUse.timerOf(provider, timer);
       copy.grace = grace;
       Supplier<TimerUse> timers = TimerUse.of(copy.timer);
       return new Partitions(copy, () -> copy.worker(withTask, timers.get()));

@@ -10,7 +10,6 @@ import io.leasehold.Subscription;
 import io.leasehold.internal.concurrent.Futures;
 import io.leasehold.internal.concurrent.Restartable;
 import io.leasehold.internal.concurrent.RunningRecipe.Handle;
-import io.leasehold.internal.concurrent.RunningWork;
 import io.leasehold.internal.concurrent.ShutdownSafeLogger;
 import io.leasehold.internal.concurrent.Stop;
 import io.leasehold.internal.concurrent.ThreadContext;
@@ -103,7 +102,7 @@ public final class Singleton implements AutoCloseable {
 
   private Singleton(Builder options, Task task) {
     LeaseSettings settings = options.settings;
-    Timer timer = RunningWork.timerOf(options.provider, options.timer);
+    Timer timer = TimerUse.timerOf(options.provider, options.timer);
     this.parts =
         new SingletonParts(
             options.provider,

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.leasehold.LeaseProvider;
 import io.leasehold.Subscription;
 import io.leasehold.internal.text.DurationFormat;
-import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -52,7 +51,6 @@ public final class RunningWork {
   private long stoppingSinceNanos;
   private final Map<Class<?>, Object> shared = new ConcurrentHashMap<>();
   private final int ticksMax;
-  private final @Nullable Timer virtualTimer;
 
   /** Whether the JVM's exit closes the provider, so that no stopped recipe keeps its lease. */
   volatile boolean closesAtExit;
@@ -62,24 +60,7 @@ public final class RunningWork {
   }
 
   public RunningWork(int ticksMax) {
-    this(ticksMax, null);
-  }
-
-  public RunningWork(int ticksMax, @Nullable Timer virtualTimer) {
     this.ticksMax = ticksMax;
-    this.virtualTimer = virtualTimer;
-  }
-
-  /** Returns the recipes' default timer if the provider is on virtual time, and otherwise null. */
-  public @Nullable Timer virtualTimer() {
-    return virtualTimer;
-  }
-
-  /** Returns a builder's timer, or else its provider's virtual one. Null means real time. */
-  public static @Nullable Timer timerOf(LeaseProvider provider, @Nullable Timer configured) {
-    return configured != null
-        ? configured
-        : of(provider).map(RunningWork::virtualTimer).orElse(null);
   }
 
   /** Returns how many ticks of its jobs the provider runs at once. */

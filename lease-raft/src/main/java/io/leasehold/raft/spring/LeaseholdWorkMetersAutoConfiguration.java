@@ -81,7 +81,7 @@ public final class LeaseholdWorkMetersAutoConfiguration
     return (work, start) ->
         ContextWork.recipeOf(start, kind.type())
             .filter(recipe -> !names.contains(kind.name().apply(recipe)) && seen.add(start))
-            .map(recipe -> others.add(recipe, TimerUse.of(work.virtualTimer())))
+            .map(recipe -> others.add(recipe, TimerUse.of(TimerUse.virtualTimerOf(work))))
             .ifPresent(meters ->
                 start
                     .closed()
