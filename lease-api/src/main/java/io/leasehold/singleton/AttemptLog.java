@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class AttemptLog {
 
+  /** Later attempts are logged once by each instance, because the first log may be gone by then. */
+  private static final int SILENT_ATTEMPTS_MAX = 10;
+
   private final ScheduledJob owner;
   private final JobStart job;
   private final TickLog log;
@@ -52,9 +55,13 @@ final class AttemptLog {
     String error = Failures.describe(failure);
     String attempt = name() + (abortReason == null ? "; " + retry(error) : ", once cancelled");
     if (repeats(abortReason == null ? error : abortReason)) {
-      log.failedAgain(tick, attempt, error);
-      return;
+      Open open = started.open();
+      if (open == null || open.attempts() <= SILENT_ATTEMPTS_MAX || tick.equals(owner.loggedTick)) {
+        log.failedAgain(tick, attempt, error);
+        return;
+      }
     }
+    owner.loggedTick = tick;
     // Failures are alike if the same code has thrown the same classes.
     String code =
         owner

@@ -63,7 +63,7 @@ public final class JobInfo {
    * @param time when it ended or a holder noticed the outcome; its start if no holder has yet
    * @param owner the owner that ran it, or else the one that noticed
    * @param error the classes of the failure and its root cause, or why the tick was cancelled or
-   *     missed; empty for a success. Only the owner's log has an exception's message
+   *     missed; empty for a success. Only an instance's log has an exception's message
    */
   public record Result(Instant tick, Outcome outcome, Instant time, String owner, String error) {}
 
@@ -193,7 +193,7 @@ public final class JobInfo {
   }
 
   /** Returns an attempt whose grant has ended, before a successor has recorded that. */
-  private Optional<Result> withoutEnd() {
+  Optional<Result> withoutEnd() {
     return record
         .filter(_ -> !isSavedByHolder())
         .map(JobRecord::running)

@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -142,18 +143,49 @@ public final class Jobs {
                     holders.put(lease.name(), lease);
                   }
                 }))
-        .thenApply(_ -> {
+        .thenCompose(_ -> {
           Instant now = clock.instant();
-          return records.values().stream()
-              .map(it ->
+          BiFunction<SavedCheckpoint, Optional<LeaseStatus>, JobInfo> describe =
+              (saved, holder) ->
                   new JobInfo(
-                      it,
-                      requests.get(JobRequest.leaseOf(it.name())),
-                      requests.get(PauseSwitch.leaseOf(it.name())),
-                      holders.get(it.name()),
-                      now))
-              .toList();
+                      saved,
+                      requests.get(JobRequest.leaseOf(saved.name())),
+                      requests.get(PauseSwitch.leaseOf(saved.name())),
+                      holder.orElse(null),
+                      now);
+          List<JobInfo> jobs = new ArrayList<>();
+          CompletionStage<?> confirmed = completedStage(jobs);
+          for (SavedCheckpoint saved : records.values()) {
+            int index = jobs.size();
+            jobs.add(describe.apply(saved, Optional.ofNullable(holders.get(saved.name()))));
+            if (jobs.getLast().withoutEnd().isPresent()) {
+              confirmed =
+                  confirmed
+                      .thenCompose(_ -> confirmCrash(saved, jobs.get(index), describe))
+                      .thenAccept(job -> jobs.set(index, job));
+            }
+          }
+          return confirmed.thenApply(_ -> List.copyOf(jobs));
         });
+  }
+
+  /**
+   * An attempt without its holder has crashed only if the record is still the same. Otherwise it
+   * has ended between the reads of the record and of the holder.
+   */
+  private CompletionStage<JobInfo> confirmCrash(
+      SavedCheckpoint saved,
+      JobInfo job,
+      BiFunction<SavedCheckpoint, Optional<LeaseStatus>, JobInfo> describe) {
+    LeaseInspector store = leases.inspector();
+    return store
+        .findCheckpoint(saved.name())
+        .thenCompose(latest ->
+            latest.filter(StoredJob::isRecord).filter(it -> !it.equals(saved)).isEmpty()
+                ? completedStage(job)
+                : store
+                    .find(saved.name())
+                    .thenApply(holder -> describe.apply(latest.get(), holder)));
   }
 
   private static <T> CompletionStage<Boolean> readPages(

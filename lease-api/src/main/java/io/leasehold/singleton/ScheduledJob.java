@@ -36,6 +36,10 @@ final class ScheduledJob {
   private final Alarm calendar;
 
   private volatile @Nullable JobLoop loop;
+
+  /** The latest tick whose failure this start has logged with its message. */
+  volatile @Nullable Instant loggedTick;
+
   private volatile boolean recordSeen;
   private volatile boolean lookupPending;
   private volatile boolean checkQueued;

@@ -53,6 +53,19 @@ final class AttemptLogTest extends JobTestBase {
   }
 
   @Test
+  void lastingFailureIsLoggedOnceMoreAfterADeployment() {
+    Singleton replaced = startJob(everyMinute("a").atLeastOnce());
+    time.advance(ofMinutes(20));
+    assertThat(linesWith("no database")).hasSize(1);
+    replaced.close();
+
+    startJob(everyMinute("b").atLeastOnce());
+    time.advance(ofMinutes(20));
+
+    assertThat(linesWith("no database")).hasSize(2);
+  }
+
+  @Test
   void likeFailuresShareAStackTraceForTenMinutes() {
     startJob(everyMinute("a"));
     time.advance(ofMinutes(10));

@@ -240,6 +240,21 @@ final class JobRecordUseTest extends DeployedJobBase {
   }
 
   @Test
+  void attemptThatEndsDuringAListingIsNoCrash() {
+    task = _ -> after(ofSeconds(1));
+    var _ = deploy("a", false, HOURLY).stop();
+    store.replace(
+        "LeaseInspector.listPrefix", list -> after(ofSeconds(2)).thenCompose(_ -> list.get()));
+
+    var listed = Jobs.of(provider("operator"), this::now).list(name).toCompletableFuture();
+    time.advance(ofSeconds(2));
+
+    assertThat(listed.getNow(List.of()))
+        .extracting(it -> it.last().orElseThrow().outcome())
+        .containsExactly(JobInfo.Outcome.SUCCEEDED);
+  }
+
+  @Test
   void lastInstanceThatRetiresDeletesTheRecord() {
     Singleton first = deploy("a", false, HOURLY);
     Singleton second = deploy("b", false, HOURLY);

@@ -101,6 +101,7 @@ final class ReadmeTest {
       // The server's PrometheusExampleTest has the first library. No module has shedlock-spring.
       // The example applications compile and run ReportService, and the beans for spring-jdbc.
       // BackendExamplesTest has the clients of etcd and Kubernetes, and CheckoutTest runs Checkout.
+      // TenantReportsTest runs TenantReports.
       Predicate<String> selected =
           code ->
               Stream.of(
@@ -109,6 +110,7 @@ final class ReadmeTest {
                       "KubernetesLeases.on(",
                       "ReportService",
                       "record Checkout",
+                      "class TenantReports",
                       "FencedTransactions fenced")
                   .noneMatch(code::contains);
 

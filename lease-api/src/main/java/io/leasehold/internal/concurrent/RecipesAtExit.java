@@ -36,7 +36,7 @@ final class RecipesAtExit {
     if (recipes.stream().anyMatch(RunningRecipe::runsTask)) {
       LOGGER.log(
           System.Logger.Level.INFO,
-          "The JVM is exiting, so the running tasks stop now; if a shutdown hook needs one, build it with stopOnJvmShutdown(false), and close the provider in that hook instead of with closeOnJvmShutdown()");
+          "The JVM is exiting, so singletons, jobs and partitions stop now; if your own shutdown hook needs one, see stopOnJvmShutdown(false) in docs/tasks.md");
     }
     var ready = recipes.stream().map(it -> it.runsTask() ? it.readyForExit() : it.workEnded());
     var _ = StopWait.EXIT.await(Futures.allOf(ready), this::poll, () -> {});

@@ -58,8 +58,8 @@ final class JobTable {
   private static String explain(Result result) {
     String error = "the tick of " + result.tick() + ": " + Quoted.line(result.error());
     return result.outcome() == JobInfo.Outcome.FAILED
-        ? "%s; search the log of %s for 'its tick of %s'"
-            .formatted(error, Quoted.text(result.owner()), result.tick())
+        ? "%s; search the instances' logs for the job's name and 'its tick of %s'"
+            .formatted(error, result.tick())
         : error;
   }
 
