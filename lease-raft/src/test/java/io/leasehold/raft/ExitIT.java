@@ -96,7 +96,7 @@ final class ExitIT {
 
   @Test
   void tasksThatAreLeftToTheApplicationServeItsHook() throws Exception {
-    assertThat(new ChildJvm(directory).run(DrainsInAHook.class))
+    assertThat(new ChildJvm(directory).properties("log.level=INFO").run(DrainsInAHook.class))
         .contains(
             "stopOnJvmShutdown(false)",
             "alive while draining: 3",

@@ -22,10 +22,7 @@ import java.util.Set;
 enum RecipeFault {
   RELEASE_BEFORE_THE_TASK_STOPS(
       List.of(contract(103), simulation(PARTITIONS, Rule.TASK_BEFORE_RELEASE, Rule.ONE_TASK)),
-      patch(
-          "singleton/Candidacy",
-          "current.work.finish();",
-          "current.work.finish(); lease.release();")),
+      patch("singleton/Candidacy", "inGrace = true;", "inGrace = true; lease.release();")),
 
   WHOLE_REMAINDER_TO_ONE_WORKER(
       List.of(contract(104), simulation(PARTITIONS, Rule.BALANCE)),
