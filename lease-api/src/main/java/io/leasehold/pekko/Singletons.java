@@ -74,10 +74,10 @@ final class Singletons {
   }
 
   private Map<String, List<ActorRefWithCell>> findManagers() {
-    if (!system.dynamicAccess().classIsOnClasspath(MANAGER)) {
-      return Map.of(); // pekko-cluster-tools is optional
-    }
     Map<String, List<ActorRefWithCell>> managers = new HashMap<>();
+    if (!system.dynamicAccess().classIsOnClasspath(MANAGER)) {
+      return managers; // pekko-cluster-tools is optional
+    }
     Deque<ActorRef> unvisited = new ArrayDeque<>(List.of(system.provider().rootGuardian()));
     while (!unvisited.isEmpty()) {
       if (unvisited.pop() instanceof ActorRefWithCell ref) {
