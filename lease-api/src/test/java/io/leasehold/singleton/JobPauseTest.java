@@ -210,7 +210,9 @@ final class JobPauseTest extends OperatedJobBase {
   void pauseDuringARetirementDoesNotPauseALaterJob() {
     Singleton first = deploy("a", false, HOURLY);
     CompletableFuture<Void> deletion = new CompletableFuture<>();
-    store.replace("Checkpoint.deleteAsync", call -> deletion.thenCompose(_ -> call.get()));
+    store.replace(
+        "Checkpoint.deleteAsync",
+        call -> deletion.minimalCompletionStage().thenCompose(_ -> call.get()));
     CompletionStage<Boolean> retired = first.retire();
     time.runDue();
     CompletionStage<Boolean> paused = jobs.pause(name, "ann");

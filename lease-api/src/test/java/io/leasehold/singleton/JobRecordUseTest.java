@@ -244,7 +244,8 @@ final class JobRecordUseTest extends DeployedJobBase {
     task = _ -> after(ofSeconds(1));
     var _ = deploy("a", false, HOURLY).stop();
     store.replace(
-        "LeaseInspector.listPrefix", list -> after(ofSeconds(2)).thenCompose(_ -> list.get()));
+        "LeaseInspector.listPrefix",
+        list -> after(ofSeconds(2)).minimalCompletionStage().thenCompose(_ -> list.get()));
 
     var listed = Jobs.of(provider("operator"), this::now).list(name).toCompletableFuture();
     time.advance(ofSeconds(2));
