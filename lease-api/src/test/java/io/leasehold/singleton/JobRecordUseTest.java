@@ -240,6 +240,32 @@ final class JobRecordUseTest extends DeployedJobBase {
   }
 
   @Test
+  void requestedRetryOutlivesACrashAndItsMaxLateness() {
+    UnaryOperator<Singleton.Builder> bounded =
+        it -> it.every(ofHours(24)).maxLateness(ofMinutes(30));
+    task = _ -> fail();
+    deploy("a", true, bounded);
+    time.advance(ofMinutes(20));
+    AtomicBoolean acknowledged = new AtomicBoolean();
+    store.replace(
+        SAVE,
+        save ->
+            acknowledged.getAndSet(true)
+                ? failedStage(new LeaseUnavailableException("no quorum"))
+                : save.get());
+    request(new JobRequest.Run(Instant.EPOCH));
+    cluster.crash("a");
+    store.heal();
+    time.advance(ofHours(1));
+    task = _ -> completedStage(null);
+
+    deploy("b", true, bounded);
+
+    assertThat(nodes).containsOnlyOnce("b");
+    assertThat(record().last().outcome()).isEqualTo(JobRecord.Outcome.SUCCEEDED);
+  }
+
+  @Test
   void attemptThatEndsDuringAListingIsNoCrash() {
     task = _ -> after(ofSeconds(1));
     var _ = deploy("a", false, HOURLY).stop();

@@ -62,7 +62,9 @@ final class OperatorRequests {
 
   /** A tick that the schedule still owes gets no second run. It only need not wait for a retry. */
   private static void runAgain(Draft draft, Instant tick) {
-    if (draft.isOpen(tick) && draft.running != null) {
+    // A mere retry would be lost with its tick if the job stopped until after its maxLateness.
+    boolean mayBeAbandoned = draft.atLeastOnce && draft.rules.maxLateness() != null;
+    if (draft.isOpen(tick) && (draft.running != null || mayBeAbandoned)) {
       draft.rerun = new Open(tick, 0);
     } else if (draft.isOpen(tick) && MissedTicks.isGivenUp(draft)) {
       // With atLeastOnce it also stays open, so that it is abandoned if the requested run fails.
