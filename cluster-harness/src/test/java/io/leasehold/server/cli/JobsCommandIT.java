@@ -80,8 +80,10 @@ final class JobsCommandIT {
 
     assertThat(as("app", "jobs").out())
         .containsPattern("bill +- +FAILING +%s +FAILED +%1$s +web-1 +%1$s +\\d+h".formatted(SECOND))
-        .contains("bill: the tick of " + SECOND + ": java.io.IOException: no ", "[31mrates")
-        .doesNotContain("\u001b");
+        .contains(
+            "bill: the tick of " + SECOND + ": java.io.IOException; search",
+            "its tick of " + SECOND)
+        .doesNotContain("rates", "\u001b");
     for (String change : List.of("run", "skip", "remove")) {
       Run denied = as("app", "jobs", change, "bill");
       assertThat(denied.code()).isOne();
