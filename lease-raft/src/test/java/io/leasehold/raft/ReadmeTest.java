@@ -72,7 +72,6 @@ final class ReadmeTest {
         FencedTransactions fenced;
         Singleton poller;
         Partitions worker;
-        io.leasehold.group.JobGroup reports;
         FeedFollower.Feed feed;
         FeedFollower.Receiver receiver;
         Stock stock;

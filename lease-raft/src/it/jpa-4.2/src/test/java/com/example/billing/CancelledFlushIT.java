@@ -56,8 +56,12 @@ final class CancelledFlushIT {
 
   @AutoClose private static Postgres database;
 
+  @SuppressWarnings("NullAway.Init") // Each test starts it with its own manager.
   private ConfigurableApplicationContext application;
+
+  @SuppressWarnings("NullAway.Init") // It is a bean of that application.
   private Bank bank;
+
   private volatile int status;
 
   enum Manager {
