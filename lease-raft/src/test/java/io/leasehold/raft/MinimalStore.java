@@ -6,9 +6,11 @@ import io.leasehold.store.TableDigest;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.BatchReply;
 import io.leasehold.store.protocol.LeaseStore;
+import io.leasehold.store.protocol.ProposeException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The base of test stores, which have no network ports or certificates, and combine no batches. */
@@ -17,6 +19,12 @@ public interface MinimalStore extends LeaseStore {
   @Override
   default CompletionStage<BatchReply> proposeCombined(Batch batch, int attempt, Duration maxDelay) {
     return propose(batch, attempt);
+  }
+
+  @Override
+  default CompletionStage<Long> confirmRead() {
+    return CompletableFuture.failedFuture(
+        new ProposeException("this test store confirms no reads", true, null));
   }
 
   @Override

@@ -149,6 +149,11 @@ final class PartitionableStore implements MinimalStore {
   }
 
   @Override
+  public CompletionStage<Long> confirmRead() {
+    return responsesBlocked ? new CompletableFuture<>() : store.confirmRead();
+  }
+
+  @Override
   public StoreStatus status() {
     return store.status();
   }

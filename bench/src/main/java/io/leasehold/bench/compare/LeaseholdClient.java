@@ -74,6 +74,11 @@ public final class LeaseholdClient implements MemberClient {
   }
 
   @Override
+  public boolean isHeld(String lease) {
+    return provider.inspector().find(lease).toCompletableFuture().join().isPresent();
+  }
+
+  @Override
   public int list(String prefix) {
     return leases(prefix).size();
   }

@@ -12,6 +12,9 @@ public interface MemberClient extends AutoCloseable {
     throw new UnsupportedOperationException("this client has no recipes");
   }
 
+  /** Blocks for a linearizable read of one lease. */
+  boolean isHeld(String lease) throws Exception;
+
   /** Blocks until it has counted the leases whose names start with the prefix, by listing them. */
   int list(String prefix) throws Exception;
 

@@ -95,11 +95,21 @@ final class Driver {
     }
     IntFunction<MemberClient> connector =
         via == Via.HTTP ? _ -> new HttpCaller(httpPort) : endpoint::connect;
+    if (feature.isLookup() && Store.named(site.store()) instanceof Peer) {
+      // Leasehold's callers use the leader too.
+      connector =
+          _ -> endpoint.connect(Patience.until("an election", Trial.LIMIT, endpoint::leader));
+    }
     Workload workload = new Workload(size, name, connector, scope);
     if (via == Via.HTTP && Store.named(site.store()) instanceof Peer peer) {
       int port =
           endpoint.clientPorts().get(Patience.until("an election", Trial.LIMIT, endpoint::leader));
-      return workload.cycles(lease -> peer.httpContender(port, lease));
+      if (!feature.isLookup()) {
+        return workload.cycles(lease -> peer.httpContender(port, lease));
+      }
+      Records records = new Records(size, name, scope);
+      records.acquire(scope.add(endpoint.connect(Workload.MAIN_NODE))::contender);
+      return records.lookups(lease -> peer.isHeldOverHttp(port, lease), feature.callers());
     }
     return workload.prepare(feature, site.folder());
   }

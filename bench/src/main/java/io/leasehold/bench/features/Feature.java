@@ -16,6 +16,11 @@ public enum Feature {
   JOBS(100, Via.EMBEDDED, Via.REMOTE, Via.COMMAND),
   CHECKPOINT_SAVES(200, Via.EMBEDDED, Via.REMOTE),
   CHECKPOINT_READS(200, Via.values()),
+  LOOKUPS(200, Via.EMBEDDED, Via.REMOTE, Via.HTTP),
+  // The same three, by one caller.
+  SINGLE_SAVES(20, Via.EMBEDDED, Via.REMOTE),
+  SINGLE_READS(20, Via.EMBEDDED, Via.REMOTE, Via.HTTP),
+  SINGLE_LOOKUPS(20, Via.EMBEDDED, Via.REMOTE, Via.HTTP),
   JOB_LISTING(100, Via.EMBEDDED, Via.REMOTE, Via.COMMAND),
   // The size of the following is the number of leases in the store.
   LISTING(1_000, Via.values()),
@@ -51,6 +56,16 @@ public enum Feature {
   /** Whether the feature reads or writes checkpoints. */
   boolean needsRecords() {
     return compareTo(CHECKPOINT_SAVES) >= 0 && !needsStock();
+  }
+
+  /** Whether the feature reads one lease or checkpoint at a time. */
+  public boolean isLookup() {
+    return List.of(CHECKPOINT_READS, LOOKUPS, SINGLE_READS, SINGLE_LOOKUPS).contains(this);
+  }
+
+  /** Returns the number of concurrent callers of a save or lookup. */
+  int callers() {
+    return List.of(SINGLE_SAVES, SINGLE_READS, SINGLE_LOOKUPS).contains(this) ? 1 : Scope.CALLERS;
   }
 
   /** Whether one command does all the work, at any size. */

@@ -164,6 +164,7 @@ public final class Features implements Callable<Integer> {
             + "Each ratio is %s's figure divided by that store's, with its (range) or [95 %% interval].%n%n",
         rounds, String.join(" ", jvmOptions), stores.getFirst());
     out.print(Row.table(rows, stores.getFirst()));
+    out.print(new LookupTable(rows, stores.getFirst()).markdown());
     failures.forEach(failure -> out.println("\n- " + failure));
     out.flush();
   }

@@ -61,6 +61,11 @@ public final class HttpCaller implements MemberClient {
     };
   }
 
+  @Override
+  public boolean isHeld(String lease) {
+    return get("/leases/" + lease).hasNonNull("holder");
+  }
+
   void readCheckpoint(String lease) {
     var _ = get("/leases/" + lease + "?checkpoint=true").required("checkpoint");
   }

@@ -1,6 +1,7 @@
 package io.leasehold.bench.features;
 
 import io.leasehold.bench.compare.Contender;
+import io.leasehold.bench.compare.MemberClient;
 import io.leasehold.bench.compare.Store;
 
 /** Another store that has some of the features. */
@@ -10,6 +11,11 @@ public interface Peer extends Store {
 
   /** Returns a contender that calls a member over HTTP, if the store offers locks in that way. */
   default Contender httpContender(int port, String lease) {
+    throw new UnsupportedOperationException(name() + " has no HTTP API");
+  }
+
+  /** Like {@link MemberClient#isHeld}, if the store offers lookups over HTTP. */
+  default boolean isHeldOverHttp(int port, String lease) {
     throw new UnsupportedOperationException(name() + " has no HTTP API");
   }
 

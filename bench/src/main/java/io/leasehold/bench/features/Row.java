@@ -71,7 +71,7 @@ record Row(Feature feature, Via via, String store, Figures usual, Figures large)
   }
 
   /** Divides within each round. Too few rounds for an interval show their range. */
-  private static String ratio(double[] dividends, double[] divisors) {
+  static String ratio(double[] dividends, double[] divisors) {
     double[] ratios =
         IntStream.range(0, dividends.length)
             .mapToDouble(round -> dividends[round] / divisors[round])

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class Scope implements AutoCloseable {
 
   /** Keeps the connects and closes of hundreds of clients from overloading the members. */
-  private static final int CALLERS = 16;
+  static final int CALLERS = 16;
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final Queue<AutoCloseable> resources = new ConcurrentLinkedQueue<>();

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Runs the rounds on the deployments, and fills in the rows. Not thread-safe. */
 final class Session {
@@ -32,19 +32,18 @@ final class Session {
   List<String> run(List<Row> rows, int rounds) {
     // Starts discard a member's compiled code, the claims of --once-per expire for minutes, and
     // checkpoints stay in the store.
-    List<Feature> last = new ArrayList<>(List.of(Feature.START, Feature.JOBS));
-    Stream.of(Feature.values()).filter(Feature::needsRecords).forEach(last::add);
-    runRounds(rows.stream().filter(row -> !last.contains(row.feature())).toList(), rounds);
-    for (Feature feature : last) {
-      runRounds(rows.stream().filter(row -> row.feature() == feature).toList(), rounds);
-    }
+    List<Predicate<Feature>> last =
+        List.of(Feature.START::equals, Feature.JOBS::equals, Feature::needsRecords);
+    runRounds(rows, feature -> last.stream().noneMatch(it -> it.test(feature)), rounds);
+    last.forEach(features -> runRounds(rows, features, rounds));
     return failures;
   }
 
   /** Round 0 is not timed. It warms the JVMs up, and measures memory, which disturbs them. */
-  private void runRounds(List<Row> rows, int rounds) {
+  private void runRounds(List<Row> rows, Predicate<Feature> features, int rounds) {
     Map<String, List<Row>> groups =
         rows.stream()
+            .filter(row -> features.test(row.feature()))
             .collect(
                 Collectors.groupingBy(
                     Row::title, LinkedHashMap::new, Collectors.toCollection(ArrayList::new)));

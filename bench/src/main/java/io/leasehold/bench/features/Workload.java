@@ -54,8 +54,12 @@ record Workload(int size, String name, IntFunction<MemberClient> connector, Scop
       case BESIDE_WATCHES -> besideWatches();
       case PARTITIONS -> new Tasks(size, name, scope).partitions(leasehold(), leasehold());
       case JOBS -> new Tasks(size, name, scope).jobs(leasehold());
-      case CHECKPOINT_SAVES -> new Records(size, name, scope).saves(leasehold());
-      case CHECKPOINT_READS -> new Records(size, name, scope).reads(connect());
+      case CHECKPOINT_SAVES, SINGLE_SAVES ->
+          new Records(size, name, scope).saves(leasehold(), feature.callers());
+      case CHECKPOINT_READS, SINGLE_READS ->
+          new Records(size, name, scope).reads(connect(), feature.callers());
+      case LOOKUPS, SINGLE_LOOKUPS ->
+          new Records(size, name, scope).lookups(connect(), feature.callers());
       case JOB_LISTING -> new Records(size, name, scope).jobListing(leasehold());
       case LISTING -> listing();
       case BACKUP -> backup(folder.resolve(name));

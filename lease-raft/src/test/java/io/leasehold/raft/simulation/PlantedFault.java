@@ -217,6 +217,19 @@ enum PlantedFault {
           "    emit(how, byOwnCommand);\n",
           "    emit(how, byOwnCommand);\n    transaction.removeCheckpoint(lease.name());\n")),
 
+  LEADER_READS_WITHOUT_A_QUORUM(
+      EnumSet.of(Rule.INSPECTION, Rule.CHECKPOINT_READ),
+      leader("ReadIndex", "if (needed <= 0) {", "if (true) {")),
+
+  VOTER_OF_A_LATER_TERM_CONFIRMS_A_READ(
+      EnumSet.of(Rule.INSPECTION, Rule.CHECKPOINT_READ),
+      leader("ReadIndex", "failure == null && term == lead.commit().term()", "failure == null")),
+
+  UNCONFIRMED_RESPONSE_ACCEPTED(
+      EnumSet.of(Rule.INSPECTION, Rule.CHECKPOINT_READ),
+      client("remote/ReadQueue", ".setConfirm(confirm)", ""),
+      client("remote/ReadQueue", "response.hasConfirmedIndex()", "true")),
+
   LEASE_TIME_FALLS(
       EnumSet.of(Rule.LEASE_TIME),
       core("StoreState", "Math.max(leaseTimeNanos, entry.stampNanos())", "entry.stampNanos()")),

@@ -14,11 +14,13 @@ import io.leasehold.store.protocol.codec.BatchCodec;
 import io.leasehold.store.protocol.codec.EntryCodec;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The members, their disks and leader election. Elections use global knowledge for simplicity: a
@@ -43,6 +45,7 @@ public final class SimulatedGroup {
   private final Map<String, MapLeaseTable> disks = new TreeMap<>();
   private final List<Observer> observers = new ArrayList<>();
   private final Map<String, Long> wallSeconds = new TreeMap<>();
+  private final Map<String, Long> terms = new TreeMap<>();
   private int sharedFormat;
   private Behaviour behaviour = Behaviour.PROMPT;
   private long leaderlessSinceNanos = Long.MIN_VALUE;
@@ -180,6 +183,15 @@ public final class SimulatedGroup {
     return wallSeconds.getOrDefault(node, 1_650_000_000L);
   }
 
+  /** Returns a member's durable term, which a vote raises before it learns of the new leader. */
+  long termOf(String node) {
+    return terms.getOrDefault(node, 0L);
+  }
+
+  void enterTerm(String node, long term) {
+    terms.merge(node, term, Math::max);
+  }
+
   /** Persists a member's applied state. */
   void save(String node) {
     if (members.contains(node)) {
@@ -307,6 +319,15 @@ public final class SimulatedGroup {
       world.count(Occurrence.UNCOMMITTED_DROPPED);
     }
     long term = log.elect(node, keep);
+    // Only as many members vote as the quorum needs, so that the former leader may be unaware.
+    Stream.concat(
+            Stream.of(node),
+            members.stream()
+                .filter(voter ->
+                    !voter.equals(node) && isRunning(voter) && network.connects(node, voter))
+                .sorted(Comparator.comparing(voter -> replica(voter).considersItselfLeader())))
+        .limit(members.size() / 2 + 1)
+        .forEach(voter -> enterTerm(voter, term));
     if (term > 1) {
       world.count(Occurrence.LEADER_CHANGED);
     }

@@ -177,6 +177,11 @@ final class SimulatedPort implements Backend {
   }
 
   @Override
+  public CompletionStage<Long> confirmRead() {
+    return store.confirmRead();
+  }
+
+  @Override
   public Subscription watch(LeaseStore.Watcher watcher) {
     return store.watch(watcher);
   }

@@ -7,6 +7,7 @@ import io.leasehold.store.core.Command;
 import io.leasehold.store.core.EntryOutcome;
 import io.leasehold.store.core.MapLeaseTable;
 import io.leasehold.store.member.expiry.LeaderDuties;
+import io.leasehold.store.member.ratis.ReadIndex;
 import io.leasehold.store.protocol.LeaseStore.Watcher;
 import io.leasehold.store.protocol.ProposeException;
 import java.time.Duration;
@@ -37,6 +38,7 @@ final class SimulatedReplica {
   private final SimulatedProcess process;
   private final String node;
   private final LeaderDuties duties;
+  private final SimulatedReads reads;
   private final List<Watcher> watchers = new ArrayList<>();
   private final TreeMap<Long, Pending> pending = new TreeMap<>();
   private final List<BiConsumer<@Nullable List<BatchReply>, @Nullable ProposeException>> stranded =
@@ -57,6 +59,7 @@ final class SimulatedReplica {
     this.node = process.node();
     this.table = durable;
     this.applied = durable.appliedIndex();
+    this.reads = new SimulatedReads(group, this);
     this.duties =
         new LeaderDuties(
             () -> knownTerm,
@@ -92,6 +95,17 @@ final class SimulatedReplica {
 
   long knownTerm() {
     return knownTerm;
+  }
+
+  SimulatedReads reads() {
+    return reads;
+  }
+
+  /** Returns this member's commit if it considers itself a ready leader, even if it is deposed. */
+  Optional<ReadIndex.Commit> commit() {
+    return isReady() && isGateOpen() && group.termOf(node) == leadsInTerm
+        ? duties.read().map(now -> new ReadIndex.Commit(leadsInTerm, applied, now.nanos()))
+        : Optional.empty();
   }
 
   boolean considersItselfLeader() {
@@ -261,6 +275,7 @@ final class SimulatedReplica {
     if (term > knownTerm || knownLeader.isEmpty()) {
       stepDown();
       knownTerm = term;
+      group.enterTerm(node, term);
       knownLeader = Optional.of(leader);
       notifyLeaderChanged();
     }

@@ -155,6 +155,11 @@ final class SimulatedStore implements MinimalStore, Combiner.Log {
   }
 
   @Override
+  public CompletionStage<Long> confirmRead() {
+    return replica.reads().confirm();
+  }
+
+  @Override
   public StoreStatus status() {
     return new StoreStatus(
         node(),

@@ -155,6 +155,11 @@ public final class StoreNode implements LeaseStore, AutoCloseable {
   }
 
   @Override
+  public CompletionStage<Long> confirmRead() {
+    return replica.confirmRead();
+  }
+
+  @Override
   public StoreStatus status() {
     return replica.status();
   }

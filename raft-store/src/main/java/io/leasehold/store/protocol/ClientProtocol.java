@@ -1,6 +1,7 @@
 package io.leasehold.store.protocol;
 
 import io.leasehold.internal.text.Quoted;
+import io.leasehold.store.protocol.proto.ClientProtos.ReadOrBuilder;
 import io.leasehold.store.protocol.proto.ClientProtos.Request;
 import io.leasehold.store.protocol.proto.ClientProtos.Response;
 import java.util.Optional;
@@ -28,6 +29,12 @@ public final class ClientProtocol {
   /** The most unanswered proposals of a stream and, separately, the most unanswered reads. */
   public static final int IN_FLIGHT_MAX = 1_024;
 
+  /** The most queries in one {@code Read.Lookups}. */
+  public static final int LOOKUPS_MAX = 32;
+
+  /** The limit for all requests but proposals. */
+  public static final int SMALL_REQUEST_BYTES_MAX = 4_096;
+
   public static final int WATCHES_MAX = 1_000;
 
   public static final String SERVICE = "leasehold.client.v1.Leases";
@@ -51,6 +58,11 @@ public final class ClientProtocol {
   /** Returns the member that has ended a stream for lack of room, if that is the cause. */
   public static Optional<String> fullMember(Metadata trailers) {
     return Optional.ofNullable(trailers.get(FULL_MEMBER));
+  }
+
+  /** Whether a read may be part of a {@code Read.Lookups}. */
+  public static boolean isLookup(ReadOrBuilder read) {
+    return read.hasFind() || read.hasFindCheckpoint();
   }
 
   /** Returns an error message if the text cannot be a client's name. */

@@ -70,6 +70,14 @@ public interface LeaseStore {
    */
   CompletionStage<Reading> readAt(long index);
 
+  /**
+   * Has a quorum confirm, without a log entry, that this replica has applied every entry that was
+   * committed before the call. Makes one short attempt.
+   *
+   * @return an index for a linearizable {@link #readAt}; fails with {@link ProposeException}
+   */
+  CompletionStage<Long> confirmRead();
+
   /** Returns this replica's view of itself and the cluster. */
   StoreStatus status();
 

@@ -38,7 +38,8 @@ public final class Etcd implements Peer {
   @Override
   public boolean offers(Feature feature, Via via) {
     return switch (feature) {
-      case LOCKS -> via == Via.REMOTE || via == Via.HTTP;
+      case LOCKS, CHECKPOINT_READS, LOOKUPS, SINGLE_READS, SINGLE_LOOKUPS ->
+          via == Via.REMOTE || via == Via.HTTP;
       case WATCHES, BESIDE_WATCHES -> via == Via.REMOTE;
       case QUEUE, LISTING -> via == Via.REMOTE || via == Via.COMMAND;
       case BACKUP, STATUS, RUN, START -> via == Via.COMMAND;
@@ -49,6 +50,11 @@ public final class Etcd implements Peer {
   @Override
   public Contender httpContender(int port, String lease) {
     return new EtcdGatewayLock(port, lease);
+  }
+
+  @Override
+  public boolean isHeldOverHttp(int port, String lease) {
+    return await(new EtcdGatewayLock(port, lease).isHeld().toCompletableFuture());
   }
 
   @Override
@@ -82,6 +88,11 @@ public final class Etcd implements Peer {
     @Override
     public Contender contender(String name) {
       return new EtcdContender(client, name, "client", lease, () -> grant(client));
+    }
+
+    @Override
+    public boolean isHeld(String lease) throws Exception {
+      return client.getKVClient().get(key(lease)).get(30, TimeUnit.SECONDS).getCount() == 1;
     }
 
     @Override

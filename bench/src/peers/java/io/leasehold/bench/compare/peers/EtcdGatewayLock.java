@@ -48,6 +48,10 @@ final class EtcdGatewayLock implements Contender {
     return post("lease/revoke", Map.of("ID", leaseId));
   }
 
+  CompletionStage<Boolean> isHeld() {
+    return post("kv/range", Map.of("key", key)).thenApply(response -> response.has("kvs"));
+  }
+
   private CompletionStage<JsonNode> post(String path, Map<String, ?> fields) {
     return HttpCaller.post(URI.create("http://" + Site.HOST + ":" + port + "/v3/" + path), fields);
   }

@@ -51,6 +51,7 @@ public final class ZooKeeper implements Peer {
     return switch (feature) {
       case LOCKS, QUEUE, SEMAPHORE, READ_WRITE, WATCHES, BESIDE_WATCHES, LISTING ->
           via == Via.REMOTE;
+      case CHECKPOINT_READS, LOOKUPS, SINGLE_READS, SINGLE_LOOKUPS -> via == Via.REMOTE;
       case START -> via == Via.COMMAND;
       default -> false;
     };
@@ -70,6 +71,14 @@ public final class ZooKeeper implements Peer {
     @Override
     public Contender contender(String lease) {
       return new ZooKeeperContender(client, lease, "client");
+    }
+
+    /** The server runs a session's requests in order, so the read need not await the sync. */
+    @Override
+    public boolean isHeld(String lease) throws Exception {
+      var zooKeeper = client.getZookeeperClient().getZooKeeper();
+      zooKeeper.sync("/leases/" + lease, (_, _, _) -> {}, null);
+      return zooKeeper.getData("/leases/" + lease, false, null) != null;
     }
 
     /** Reads only the names. */

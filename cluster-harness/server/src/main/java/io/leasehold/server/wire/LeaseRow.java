@@ -61,8 +61,8 @@ public record LeaseRow(
   public static CompletionStage<LeaseRow> readWithCheckpoint(
       LeaseInspector inspector, String name) {
     return read(inspector, name)
-        .thenCompose(row ->
-            inspector.findCheckpoint(name).thenApply(found -> found.map(row::with).orElse(row)));
+        .thenCombine(
+            inspector.findCheckpoint(name), (row, found) -> found.map(row::with).orElse(row));
   }
 
   private LeaseRow with(SavedCheckpoint saved) {

@@ -67,7 +67,10 @@ final class CheckpointCalls {
 
   CompletionStage<Optional<SavedCheckpoint>> find(String name) {
     return runtime.relay(
-        read(admin.barrierAfterChanges(READ, name), view -> view.findCheckpoint(name))
+        admin
+            .lookUp(
+                () -> admin.barrierAfterChanges(READ, name),
+                barrier -> read(barrier, view -> view.findCheckpoint(name)))
             .thenApply(rows -> rows.stream().findFirst()),
         CheckpointCalls::leaseException);
   }

@@ -126,7 +126,12 @@ final class RaftInspector implements LeaseInspector, AcquireAndList, RemoteQueue
   @Override
   public CompletionStage<Optional<LeaseStatus>> find(String name) {
     checkName(name);
-    return onCallbacks(read(view -> view.find(name), Stream::findFirst));
+    return onCallbacks(
+        client
+            .admin()
+            .lookUp(
+                () -> client.admin().barrier(READ),
+                barrier -> read(barrier, view -> view.find(name), Stream::findFirst)));
   }
 
   @Override

@@ -190,6 +190,11 @@ final class MemberStream {
     return Math.max(0, topology.getReconnectSpreadMillis()) * 1_000_000L;
   }
 
+  /** Whether the member accepts {@code Read.Lookups}, unlike one of release 16. */
+  boolean servesLookups() {
+    return welcome.getServesLookups();
+  }
+
   boolean isLeader() {
     return topology.getLeader().equals(member());
   }

@@ -5,20 +5,22 @@ import io.leasehold.internal.text.DurationText;
 import io.leasehold.internal.text.Quoted;
 import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.transport.Transport;
+import io.leasehold.store.protocol.ClientProtocol;
 import io.leasehold.store.protocol.ProposeException;
 import io.leasehold.store.protocol.proto.ClientProtos.Failure;
+import io.leasehold.store.protocol.proto.ClientProtos.LookupResults;
 import io.leasehold.store.protocol.proto.ClientProtos.Read;
 import io.leasehold.store.protocol.proto.ClientProtos.Request;
 import io.leasehold.store.protocol.proto.ClientProtos.Response;
 import io.leasehold.time.Timer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -31,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * strand, except for {@link #submit}.
  *
  * <p>To save a round trip, a read is sent <i>early</i>, right behind its barrier's batch. That
- * response counts only if it has at least the barrier's index (correctness.md, P19).
+ * response counts only if it has at least the barrier's index (correctness.md, P19). Lookups that
+ * are ready together share a request, which can also ask the member to confirm an unlogged barrier.
  */
 final class ReadQueue {
 
@@ -39,6 +42,9 @@ final class ReadQueue {
   private static final int ROWS_IN_FLIGHT_MAX = 1_000;
 
   private static final int ROWS_PER_READ_MIN = 10;
+
+  /** The size of a request's lookups, which leaves room for their tags and the other fields. */
+  private static final int LOOKUP_BYTES_MAX = ClientProtocol.SMALL_REQUEST_BYTES_MAX - 256;
 
   /**
    * The limit on identical queries in flight. Further ones wait, and then share one request. A
@@ -83,50 +89,125 @@ final class ReadQueue {
    */
   <T> CompletionStage<T> submit(
       Transport.Barrier barrier, Read.Builder query, Function<Response, T> decode) {
-    PendingRead<T> read = new PendingRead<>(query, decode);
-    runtime.run(() -> read.start(barrier));
+    PendingRead<T> read = new PendingRead<>(barrier, query.build(), decode);
+    runtime.run(read::start);
     return read.result;
   }
 
   void flush() {
     MemberStream member = selector.current();
     while (member != null && !member.isClosed() && rowsInFlight < ROWS_IN_FLIGHT_MAX) {
-      Optional<Object> next =
-          unsent.keySet().stream()
-              .filter(key -> inFlight.getOrDefault(key, 0) < EQUAL_IN_FLIGHT_MAX)
-              .findFirst();
-      if (next.isEmpty()) {
+      List<List<PendingRead<?>>> queries = takeNext(member.servesLookups());
+      if (queries.isEmpty()) {
         return;
       }
-      send(member, List.copyOf(Objects.requireNonNull(unsent.remove(next.get()))));
+      send(member, queries);
     }
   }
 
-  /**
-   * Sends one request for several identical reads. Its response is valid for all of them, because
-   * it is sent after all were submitted and asks for the highest of their log indexes.
-   */
-  private void send(MemberStream member, List<PendingRead<?>> equal) {
-    PendingRead<?> first = equal.getFirst();
-    long index =
-        equal.stream()
-            .mapToLong(read -> read.query.getIndex())
-            .reduce(subscriptions.seenIndex(), Math::max);
-    boolean early = equal.stream().anyMatch(read -> !read.barrierIndex.isDone());
-    for (PendingRead<?> read : equal) {
-      read.query.setIndex(index);
-      read.verifyLater();
+  /** Removes the next query's identical reads, and with a lookup also those of further lookups. */
+  private List<List<PendingRead<?>>> takeNext(boolean combines) {
+    List<List<PendingRead<?>>> queries = new ArrayList<>();
+    int bytes = 0;
+    for (var each = unsent.entrySet().iterator(); each.hasNext(); ) {
+      var next = each.next();
+      if (inFlight.getOrDefault(next.getKey(), 0) >= EQUAL_IN_FLIGHT_MAX) {
+        continue;
+      }
+      Read query = next.getValue().iterator().next().query;
+      boolean shares = combines && ClientProtocol.isLookup(query);
+      bytes += query.getSerializedSize();
+      if (!queries.isEmpty() && (!shares || bytes > LOOKUP_BYTES_MAX)) {
+        break;
+      }
+      queries.add(List.copyOf(next.getValue()));
+      each.remove();
+      if (!shares || queries.size() == ClientProtocol.LOOKUPS_MAX) {
+        break;
+      }
     }
-    rowsInFlight += first.rows;
-    inFlight.merge(first.key, 1, Integer::sum);
+    return queries;
+  }
+
+  /**
+   * Sends one request. Its response is valid for all of these reads, because it is sent after all
+   * were submitted and asks for the highest of their log indexes.
+   */
+  private void send(MemberStream member, List<List<PendingRead<?>>> queries) {
+    long index = subscriptions.seenIndex();
+    boolean confirm = false;
+    boolean afterProposal = false;
+    for (List<PendingRead<?>> equal : queries) {
+      count(equal.getFirst(), 1);
+      for (PendingRead<?> read : equal) {
+        index = Math.max(index, read.barrierIndex.getNow(0L));
+        confirm |= !read.barrierIndex.isDone() && read.barrier.needsQuery();
+        afterProposal |= !read.barrierIndex.isDone() && !read.barrier.needsQuery();
+      }
+    }
+    Read first = queries.getFirst().getFirst().query;
+    boolean combined = member.servesLookups() && ClientProtocol.isLookup(first);
+    Read.Builder request = combined ? Read.newBuilder() : first.toBuilder();
+    if (combined) {
+      Read.Lookups.Builder lookups = request.getLookupsBuilder().setConfirm(confirm);
+      queries.forEach(equal -> lookups.addQueries(equal.getFirst().query));
+    }
+    Sent sent = new Sent(member, queries, index, confirm || afterProposal);
     member.send(
-        Request.newBuilder().setRead(first.query.setAfterProposal(early)),
-        response -> {
-          equal.forEach(read -> read.onResponse(member, response, early));
-          rowsInFlight -= first.rows;
-          inFlight.computeIfPresent(first.key, (_, count) -> count == 1 ? null : count - 1);
-          flush();
-        });
+        Request.newBuilder().setRead(request.setIndex(index).setAfterProposal(afterProposal)),
+        sent::onResponse);
+  }
+
+  private void count(PendingRead<?> read, int requests) {
+    rowsInFlight += requests * read.rows;
+    inFlight.merge(read.key, requests, (old, added) -> old + added == 0 ? null : old + added);
+  }
+
+  /** A request in flight. While it is late, the selector checks that the member keeps up. */
+  private final class Sent {
+    final MemberStream member;
+    final List<List<PendingRead<?>>> queries;
+    final long index;
+    final boolean early;
+    private Timer.Cancellable slow = () -> {};
+
+    Sent(MemberStream member, List<List<PendingRead<?>>> queries, long index, boolean early) {
+      this.member = member;
+      this.queries = queries;
+      this.index = index;
+      this.early = early;
+      verifyLater();
+    }
+
+    private void verifyLater() {
+      slow = runtime.after(budget.retryPause(), this::verify);
+    }
+
+    private void verify() {
+      List<PendingRead<?>> open =
+          queries.stream().flatMap(List::stream).filter(read -> !read.result.isDone()).toList();
+      open.stream()
+          .filter(read -> read.barrierIndex.isDone())
+          .mapToLong(read -> Math.max(index, read.barrierIndex.join()))
+          .max()
+          .ifPresent(selector::verify);
+      if (!open.isEmpty()) {
+        verifyLater();
+      }
+    }
+
+    void onResponse(Response response) {
+      slow.cancel();
+      queries.forEach(equal -> equal.forEach(read -> read.confirm(response.getLookups())));
+      for (int i = 0; i < queries.size(); i++) {
+        Response own = response.hasLookups() ? response.getLookups().getResults(i) : response;
+        for (PendingRead<?> read : queries.get(i)) {
+          read.onResponse(this, own);
+        }
+      }
+      queries.forEach(equal -> count(equal.getFirst(), -1));
+      flush();
+    }
   }
 
   /** Fails all reads. Call after the stream has been closed. */
@@ -141,7 +222,8 @@ final class ReadQueue {
     /** Completes on the strand, and never if the barrier fails. */
     private final CompletableFuture<Long> barrierIndex = new CompletableFuture<>();
 
-    private final Read.Builder query;
+    private final Transport.Barrier barrier;
+    private final Read query;
     private final Function<Response, T> decode;
     private final int rows;
 
@@ -152,16 +234,16 @@ final class ReadQueue {
     private final Object key;
 
     private Timer.Cancellable expiry = () -> {};
-    private Timer.Cancellable slow = () -> {};
     private boolean sendsEarly;
 
-    PendingRead(Read.Builder query, Function<Response, T> decode) {
+    PendingRead(Transport.Barrier barrier, Read query, Function<Response, T> decode) {
+      this.barrier = barrier;
       this.query = query;
       this.decode = decode;
       this.key =
           query.hasClaims() || query.getQueryCase() == Read.QueryCase.QUERY_NOT_SET
               ? new Object()
-              : query.build().toByteString();
+              : query.toByteString();
       this.rows =
           Math.max(
               ROWS_PER_READ_MIN,
@@ -170,7 +252,7 @@ final class ReadQueue {
                   + query.getCheckpointPage().getLimit());
     }
 
-    void start(Transport.Barrier barrier) {
+    void start() {
       runtime.continueWith(barrier.index(), this::onBarrier);
       runtime.continueWith(barrier.sent(), (_, _) -> sendEarly());
     }
@@ -190,7 +272,6 @@ final class ReadQueue {
       } else if (stopReason != null) {
         fail(stopReason);
       } else if (!result.isDone()) {
-        query.setIndex(index);
         startTimeout(query.hasFindCheckpoint() ? RESTARTS_MAX : 0);
         barrierIndex.complete(index);
         if (!sendsEarly) {
@@ -220,20 +301,9 @@ final class ReadQueue {
       }
     }
 
-    private void verifyLater() {
-      slow =
-          runtime.after(
-              budget.retryPause(),
-              () -> {
-                if (barrierIndex.isDone()) {
-                  selector.verify(query.getIndex());
-                }
-                verifyLater();
-              });
-    }
-
-    private void onResponse(MemberStream member, Response response, boolean early) {
-      slow.cancel();
+    private void onResponse(Sent sent, Response response) {
+      MemberStream member = sent.member;
+      boolean early = sent.early;
       if (!response.hasFailure()) {
         T value = decode.apply(response);
         long readIndex =
@@ -257,10 +327,23 @@ final class ReadQueue {
       } else if (early && response.getFailure().getCode() == Failure.Code.UNAVAILABLE) {
         var _ = barrierIndex.thenRun(this::enqueue);
       } else if (!member.isClosed()) {
-        selector.verify(query.getIndex());
+        selector.verify(sent.index);
         fail(Quoted.line(response.getFailure().getMessage()));
       } else {
         enqueue();
+      }
+    }
+
+    /** Completes an unlogged barrier with its first response. */
+    private void confirm(LookupResults response) {
+      CompletableFuture<Long> index = barrier.index().toCompletableFuture();
+      if (!barrier.needsQuery() || index.isDone()) {
+        return;
+      }
+      if (response.hasConfirmedIndex()) {
+        index.complete(response.getConfirmedIndex());
+      } else {
+        index.completeExceptionally(new ProposeException("no confirmation", true, null));
       }
     }
 
@@ -281,7 +364,6 @@ final class ReadQueue {
 
     private void fail(Throwable failure) {
       expiry.cancel();
-      slow.cancel();
       unsent.computeIfPresent(
           key, (_, equal) -> equal.remove(this) && equal.isEmpty() ? null : equal);
       result.completeExceptionally(failure);

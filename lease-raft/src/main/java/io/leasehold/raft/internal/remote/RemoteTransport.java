@@ -376,6 +376,15 @@ public final class RemoteTransport implements Transport, AutoCloseable {
     return reads.submit(known, Read.newBuilder(), _ -> new RemoteView(reads, known));
   }
 
+  /** The query asks for the confirmation, which saves a message in each direction. */
+  @Override
+  public Barrier confirm() {
+    MemberStream member = selector.current();
+    return member != null && member.servesLookups() && member.isResponsive() && member.isReady()
+        ? new Barrier(CompletableFuture.completedFuture(null), new CompletableFuture<>(), true)
+        : Barrier.unconfirmed();
+  }
+
   /** Returns the view immediately, because each of its queries waits for the barrier. */
   @Override
   public CompletionStage<View> viewAt(Barrier barrier) {

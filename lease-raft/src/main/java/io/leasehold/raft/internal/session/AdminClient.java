@@ -10,6 +10,9 @@ import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Placeholders;
 import io.leasehold.time.Timer;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the requests that belong to no lease handle: reads and revocations. Thread-safe. */
@@ -19,6 +22,7 @@ public final class AdminClient {
   private final SessionClient session;
   private final Transport transport;
   private final ClientSettings config;
+  private final UnloggedReads unlogged;
 
   public AdminClient(
       ClientRuntime runtime, SessionClient session, Transport transport, ClientSettings config) {
@@ -26,6 +30,7 @@ public final class AdminClient {
     this.session = session;
     this.transport = transport;
     this.config = config;
+    this.unlogged = new UnloggedReads(runtime, session, transport);
   }
 
   /**
@@ -42,10 +47,20 @@ public final class AdminClient {
     return request.completion;
   }
 
+  /** See {@link UnloggedReads#lookUp}. */
+  public <T> CompletableFuture<T> lookUp(
+      Supplier<Transport.Barrier> logged, Function<Transport.Barrier, CompletionStage<T>> query) {
+    return unlogged.lookUp(logged, query);
+  }
+
   /**
-   * Commits a no-op, at whose log index a read is linearizable. Ratis' own linearizable reads have
-   * returned stale data on a newly partitioned leader.
+   * Returns a view behind a log entry. A failure of its barrier may surface only in its queries.
    */
+  public CompletableFuture<Transport.View> read(String what) {
+    return transport.viewAt(barrier(what)).toCompletableFuture();
+  }
+
+  /** Commits a no-op, at whose log index a read is linearizable. */
   public Transport.Barrier barrier(String what) {
     return sendForCaller(new Request(Placeholders.BARRIER, what, false));
   }
@@ -87,11 +102,6 @@ public final class AdminClient {
       }
     });
     return request.asBarrier();
-  }
-
-  /** Returns a linearizable view. A failure of its barrier may surface only in its queries. */
-  public CompletableFuture<Transport.View> read(String what) {
-    return transport.viewAt(barrier(what)).toCompletableFuture();
   }
 
   /** Returns the error of a request that got no response within the request timeout. */

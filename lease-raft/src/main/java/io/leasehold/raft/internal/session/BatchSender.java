@@ -107,6 +107,10 @@ final class BatchSender {
     return inFlight != null;
   }
 
+  boolean hasOnlyBarriers() {
+    return inFlight == null || PendingCommand.areBarriers(inFlight.calls);
+  }
+
   /** Whether the batch in flight is only a renewal. */
   boolean isRenewing() {
     return inFlight != null && inFlight.batch.commands().isEmpty();

@@ -52,6 +52,10 @@ final class Outbox {
     return size() == 0;
   }
 
+  boolean hasOnlyBarriers() {
+    return last.isEmpty() && atGate.isEmpty() && PendingCommand.areBarriers(first);
+  }
+
   void add(PendingCommand call) {
     boolean follows = followsChange(call);
     hasFollowers |= follows;

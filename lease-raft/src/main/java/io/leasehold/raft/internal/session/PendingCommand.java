@@ -3,6 +3,7 @@ package io.leasehold.raft.internal.session;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.CommandKind;
 import io.leasehold.store.core.Placeholders;
+import java.util.Collection;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +69,11 @@ public final class PendingCommand {
   /** Whether this command may go out even while the others pause. */
   boolean passesPause() {
     return awaited || command.equals(Placeholders.BARRIER);
+  }
+
+  static boolean areBarriers(Collection<PendingCommand> calls) {
+    return calls.isEmpty()
+        || calls.stream().allMatch(call -> call.command.equals(Placeholders.BARRIER));
   }
 
   boolean isWithdrawn() {

@@ -130,6 +130,16 @@ public final class SessionClient
     return outbox.size() + 2 <= Math.min(settings.callsMax(), settings.batchSize());
   }
 
+  /** Whether the session is open, and its pending commands are at most this many barriers. */
+  boolean hasOnlyBarriers(int most) {
+    return session != null
+        && !closing
+        && !pacer.isStopped()
+        && outbox.size() <= most
+        && outbox.hasOnlyBarriers()
+        && sender.hasOnlyBarriers();
+  }
+
   /** Notes that a caller has completed and may call again soon. */
   public void callerAnswered() {
     pacer.callerAnswered();

@@ -77,6 +77,12 @@ public record LocalTransport(LeaseStore store, ClientRuntime runtime, Duration r
         store.readAt(index).<View>thenApply(LocalView::new).toCompletableFuture());
   }
 
+  @Override
+  public Barrier confirm() {
+    return new Barrier(
+        CompletableFuture.completedFuture(null), store.confirmRead().toCompletableFuture().copy());
+  }
+
   private <T> CompletionStage<T> within(Duration timeout, CompletableFuture<T> read) {
     if (!read.isDone()) {
       Timer.Cancellable limit =

@@ -1,6 +1,7 @@
 package io.leasehold.raft.internal.transport;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.leasehold.Subscription;
 import io.leasehold.internal.provider.NameFilter;
@@ -139,17 +140,37 @@ public interface Transport {
   CompletionStage<View> readAt(long index);
 
   /**
-   * A no-op in the session's batches, at whose log index a read is linearizable.
+   * A log index at which a read is linearizable, usually that of a no-op in the session's batches.
    *
    * @param sent completes just before its batch is first proposed, in the same task of the strand
    * @param index fails if the store does not respond in time
+   * @param needsQuery whether only the first query of its view completes the index
    */
-  record Barrier(CompletionStage<Void> sent, CompletionStage<Long> index) {
+  record Barrier(CompletionStage<Void> sent, CompletionStage<Long> index, boolean needsQuery) {
+
+    public Barrier(CompletionStage<Void> sent, CompletionStage<Long> index) {
+      this(sent, index, false);
+    }
+
+    /** Returns a barrier of {@link #confirm} that has failed. */
+    public static Barrier unconfirmed() {
+      return new Barrier(
+          completedFuture(null),
+          failedFuture(new ProposeException("the read is not confirmed", true, null)));
+    }
 
     /** Stands for an entry that is known to be committed. */
     public static Barrier at(long index) {
       return new Barrier(completedFuture(null), completedFuture(index));
     }
+  }
+
+  /**
+   * Returns a barrier without a log entry, as {@link LeaseStore#confirmRead} does. Its index may
+   * never complete, unless the caller fails it. Call on the strand.
+   */
+  default Barrier confirm() {
+    return Barrier.unconfirmed();
   }
 
   /** Like {@link #readAt}, but may leave the wait for the barrier to the view's queries. */

@@ -121,6 +121,11 @@ public final class LeaseStateMachine extends BaseStateMachine {
     /** A member has queried this leader, and may be waiting for the commit index. */
     default void queried() {}
 
+    /** Responds to a request of another member's {@link ReadIndex}. */
+    default CompletableFuture<Message> confirmRead(Message request) {
+      return CompletableFuture.completedFuture(Message.EMPTY);
+    }
+
     /** This node has lost leadership. */
     void follows();
 
@@ -381,6 +386,11 @@ public final class LeaseStateMachine extends BaseStateMachine {
     // The response only confirms leadership, which Ratis has already checked.
     listener.get().queried();
     return CompletableFuture.completedFuture(Message.EMPTY);
+  }
+
+  @Override
+  public CompletableFuture<Message> queryStale(Message request, long minIndex) {
+    return listener.get().confirmRead(request);
   }
 
   // Snapshots

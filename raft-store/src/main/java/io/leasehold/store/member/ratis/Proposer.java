@@ -39,6 +39,12 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
  */
 public final class Proposer {
 
+  private static final RaftClientRequest.Type WRITE = RaftClientRequest.writeRequestType();
+  private static final RaftClientRequest.Type LEADER_QUERY =
+      RaftClientRequest.readRequestType(true);
+  private static final RaftClientRequest.Type MEMBER_QUERY =
+      RaftClientRequest.staleReadRequestType(0);
+
   private final String node;
   private final Supplier<RaftGroupId> group;
   private final LocalServer server;
@@ -138,7 +144,7 @@ public final class Proposer {
 
   private CompletableFuture<List<BatchReply>> submit(ProposedMessage message) {
     return server
-        .submit(request(node, message, false))
+        .submit(request(node, message, WRITE))
         .handle((answer, failure) -> {
           if (failure != null) {
             targets.suggest(Optional.empty()); // A peer may still have named this member.
@@ -166,10 +172,16 @@ public final class Proposer {
   /** Completes on any response from a member. Has no timeout. */
   public CompletableFuture<RaftClientReply> reach(String member) {
     return link(member)
-        .send(request(member, Message.EMPTY, true))
+        .send(request(member, Message.EMPTY, LEADER_QUERY))
         .exceptionally(failure -> {
           throw unanswered(member, failure);
         });
+  }
+
+  /** Queries another member's state machine, whatever its role. Has no timeout. */
+  CompletableFuture<RaftClientReply> query(String member, Message message) {
+    return CompletableFuture.completedFuture(member)
+        .thenCompose(_ -> link(member).send(request(member, message, MEMBER_QUERY)));
   }
 
   /** Queries the leader, if another member leads. It then sends its commit index. */
@@ -202,7 +214,7 @@ public final class Proposer {
   private CompletableFuture<List<BatchReply>> send(Message message, String member) {
     long sent = forwarded.sent();
     return link(member)
-        .send(request(member, message, false))
+        .send(request(member, message, WRITE))
         .handle((answer, failure) -> {
           if (failure == null) {
             List<BatchReply> replies = result(answer, true);
@@ -229,7 +241,7 @@ public final class Proposer {
     return UnsafeByteOperations.unsafeWrap(batches.encode(batch));
   }
 
-  private RaftClientRequest request(String member, Message message, boolean question) {
+  private RaftClientRequest request(String member, Message message, RaftClientRequest.Type type) {
     long callId = callIds.incrementAndGet();
     return RaftClientRequest.newBuilder()
         .setClientId(clientId)
@@ -237,10 +249,7 @@ public final class Proposer {
         .setGroupId(group.get())
         .setCallId(callId)
         .setMessage(message)
-        .setType(
-            question
-                ? RaftClientRequest.readRequestType(true)
-                : RaftClientRequest.writeRequestType())
+        .setType(type)
         .build();
   }
 

@@ -47,6 +47,11 @@ record ClientBackend(
   }
 
   @Override
+  public CompletionStage<Long> confirmRead() {
+    return store.confirmRead();
+  }
+
+  @Override
   public Subscription watch(LeaseStore.Watcher watcher) {
     return store.watch(watcher);
   }

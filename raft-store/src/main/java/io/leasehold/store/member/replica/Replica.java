@@ -373,6 +373,11 @@ public final class Replica implements LeaseStore, AutoCloseable {
   }
 
   @Override
+  public CompletionStage<Long> confirmRead() {
+    return callOnPlatform(parts.reads::confirm);
+  }
+
+  @Override
   public CompletionStage<TableDigest> digestAt(long index) {
     return callOnPlatform(() -> parts.reads.digestAt(index));
   }

@@ -19,7 +19,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 
@@ -132,6 +134,11 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
   @Override
   public void queried() {
     appenders.tellCommitOnRequest(local.committedIndex());
+  }
+
+  @Override
+  public CompletableFuture<Message> confirmRead(Message request) {
+    return reads.respond(request, appenders::tellCommitOnRequest);
   }
 
   private boolean concerns(EntryOutcome outcome, String member) {

@@ -57,6 +57,7 @@ import io.leasehold.store.member.ratis.LocalServer;
 import io.leasehold.store.member.ratis.ProposalThread;
 import io.leasehold.store.member.ratis.Proposer;
 import io.leasehold.store.member.ratis.RatisSettings;
+import io.leasehold.store.member.ratis.ReadIndexCalls;
 import io.leasehold.store.member.storage.DataDirectory;
 import io.leasehold.store.member.storage.DiskMeasure;
 import io.leasehold.store.member.storage.NodeIdentity;
@@ -207,7 +208,14 @@ final class ReplicaParts {
         new Proposer(node, directory.identity()::groupId, local, roster, batches, forwarded);
     this.appenders = newAppenders();
     CommitRequests commits = new CommitRequests(local::hasCommitted, proposer::queryLeader, timer);
-    this.reads = new ReplicaReads(config, stateMachine::reader, commits, timer);
+    this.reads =
+        new ReplicaReads(
+            config,
+            stateMachine::reader,
+            commits,
+            new ReadIndexCalls(self, local, stateMachine, proposer),
+            ticker,
+            timer);
     this.snapshotSchedule =
         new SnapshotSchedule(config.snapshotLogBytes(), SNAPSHOT_INTERVAL, ticker);
     this.snapshots = newSnapshotTaker();

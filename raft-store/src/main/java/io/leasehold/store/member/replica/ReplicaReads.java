@@ -8,6 +8,8 @@ import io.leasehold.store.core.CheckpointPage;
 import io.leasehold.store.core.Claim;
 import io.leasehold.store.core.ClaimPage;
 import io.leasehold.store.core.SessionId;
+import io.leasehold.store.member.ratis.ReadIndex;
+import io.leasehold.store.member.ratis.ReadIndexCalls;
 import io.leasehold.store.member.storage.table.TableException;
 import io.leasehold.store.member.storage.table.TableReader;
 import io.leasehold.store.protocol.LeaseReading;
@@ -15,7 +17,10 @@ import io.leasehold.store.protocol.LeaseStore.Moment;
 import io.leasehold.store.protocol.LeaseStore.Reading;
 import io.leasehold.store.protocol.ProposeException;
 import io.leasehold.store.protocol.proto.ClientProtos.LeasePage;
+import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -23,17 +28,31 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import org.apache.ratis.protocol.Message;
 
 /** Reads of this node's own replica. Thread-safe. */
 final class ReplicaReads {
 
+  private static final Comparator<ReadIndex.Commit> BY_AGE =
+      Comparator.comparingLong(ReadIndex.Commit::term)
+          .thenComparingLong(ReadIndex.Commit::leaseTimeNanos);
+
   private final StoreConfig config;
   private final Supplier<TableReader> table;
   private final CommitRequests commits;
+  private final ReadIndexCalls calls;
+  private final ReadIndex readIndex;
   private final Timer timer;
   private final AppliedReads waiting = new AppliedReads();
+
+  /** The latest confirmation. Its lease time is later than the table's while the log is idle. */
+  private final AtomicReference<ReadIndex.Commit> confirmed =
+      new AtomicReference<>(new ReadIndex.Commit(0, 0, 0));
 
   /** One at a time, because concurrent scans would take the processors from renewals. */
   private final Executor digests;
@@ -42,7 +61,14 @@ final class ReplicaReads {
    * @param table opens a view of the current table
    */
   ReplicaReads(
-      StoreConfig config, Supplier<TableReader> table, CommitRequests commits, Timer timer) {
+      StoreConfig config,
+      Supplier<TableReader> table,
+      CommitRequests commits,
+      ReadIndexCalls calls,
+      Ticker ticker,
+      Timer timer) {
+    this.calls = calls;
+    this.readIndex = new ReadIndex(calls.self(), calls, ticker, timer);
     this.config = config;
     this.table = table;
     this.commits = commits;
@@ -60,7 +86,23 @@ final class ReplicaReads {
 
   /** See {@link io.leasehold.store.protocol.LeaseStore#readAt}. */
   CompletableFuture<Reading> readAt(long index) {
-    return reached(index).thenApply(_ -> new TableReading());
+    return reached(index, config.readTimeout()).thenApply(_ -> new TableReading());
+  }
+
+  /** See {@link io.leasehold.store.protocol.LeaseStore#confirmRead}. */
+  CompletableFuture<Long> confirm() {
+    return readIndex
+        .confirm()
+        .thenCompose(commit -> {
+          confirmed.accumulateAndGet(commit, BinaryOperator.maxBy(BY_AGE));
+          return reached(commit.index(), ReadIndex.TIMEOUT).thenApply(_ -> commit.index());
+        })
+        .toCompletableFuture();
+  }
+
+  /** See {@link ReadIndexCalls#respond}. */
+  CompletableFuture<Message> respond(Message request, LongConsumer tellCommit) {
+    return calls.respond(request, readIndex, tellCommit);
   }
 
   /**
@@ -70,7 +112,7 @@ final class ReplicaReads {
    */
   CompletableFuture<TableDigest> digestAt(long index) {
     Thread caller = Thread.currentThread();
-    return reached(index)
+    return reached(index, config.readTimeout())
         .<Optional<TableReader>>thenApply(
             _ -> Thread.currentThread().equals(caller) ? Optional.empty() : Optional.of(open()))
         .thenApplyAsync(
@@ -87,29 +129,30 @@ final class ReplicaReads {
     waiting.close(because);
   }
 
-  private CompletableFuture<Void> reached(long index) {
+  private CompletableFuture<Void> reached(long index, Duration timeout) {
     CompletableFuture<Void> reached = waiting.await(index);
     if (!reached.isDone()) {
-      Timer.Cancellable limit = timer.schedule(config.readTimeout(), () -> giveUp(index, reached));
+      Timer.Cancellable limit = timer.schedule(timeout, () -> giveUp(index, timeout, reached));
       var _ = reached.whenComplete((_, _) -> limit.cancel());
       commits.waiting(index, reached);
     }
     return reached;
   }
 
-  private void giveUp(long index, CompletableFuture<Void> reached) {
+  private void giveUp(long index, Duration timeout, CompletableFuture<Void> reached) {
     waiting.forget(index, reached);
     reached.completeExceptionally(
         new ProposeException(
             "this replica has not caught up to index %s within %s"
-                .formatted(index, DurationText.of(config.readTimeout())),
+                .formatted(index, DurationText.of(timeout)),
             true,
             null));
   }
 
   private TableReader open() {
     try {
-      return table.get();
+      ReadIndex.Commit latest = confirmed.get();
+      return table.get().notBefore(latest.term(), latest.leaseTimeNanos());
     } catch (TableException e) {
       throw unreadable(e);
     }

@@ -25,6 +25,9 @@ public interface Backend {
 
   CompletionStage<LeaseStore.Reading> readAt(long index);
 
+  /** See {@link LeaseStore#confirmRead}. */
+  CompletionStage<Long> confirmRead();
+
   Subscription watch(LeaseStore.Watcher watcher);
 
   StoreStatus status();

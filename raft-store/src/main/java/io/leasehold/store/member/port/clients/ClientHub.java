@@ -133,6 +133,7 @@ final class ClientHub implements LeaseStore.Watcher {
             .setIndex(index)
             .setStandbys(true)
             .setReadsAfterProposals(true)
+            .setServesLookups(true)
             .setTopology(topology.latestFor(out)));
   }
 

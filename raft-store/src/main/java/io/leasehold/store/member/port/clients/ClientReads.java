@@ -14,6 +14,7 @@ import io.leasehold.store.protocol.Work;
 import io.leasehold.store.protocol.codec.ClientCodec;
 import io.leasehold.store.protocol.proto.ClientProtos.Failure;
 import io.leasehold.store.protocol.proto.ClientProtos.LeasePage;
+import io.leasehold.store.protocol.proto.ClientProtos.LookupResults;
 import io.leasehold.store.protocol.proto.ClientProtos.Read;
 import io.leasehold.store.protocol.proto.ClientProtos.Response;
 import java.util.ArrayDeque;
@@ -78,16 +79,43 @@ final class ClientReads {
 
   void read(Read read, Consumer<Response.Builder> respond) {
     if (!read.getAfterProposal()) {
-      readAt(read.getIndex(), read, respond);
+      confirmAndRead(read.getIndex(), read, respond);
       return;
     }
     proposals.afterLatest(proposed ->
         proposed.ifPresentOrElse(
-            index -> readAt(Math.max(index, read.getIndex()), read, respond),
+            index -> confirmAndRead(Math.max(index, read.getIndex()), read, respond),
             () ->
                 respond.accept(
                     Failures.of(
                         Failure.Code.UNAVAILABLE, "the batch before this read has failed"))));
+  }
+
+  private void confirmAndRead(long index, Read read, Consumer<Response.Builder> respond) {
+    if (!read.getLookups().getConfirm()) {
+      readAt(index, read, respond);
+      return;
+    }
+    var _ =
+        port.backend()
+            .confirmRead()
+            .whenCompleteAsync(
+                (latest, failure) -> {
+                  if (failure != null) {
+                    respond.accept(Failures.of(failure));
+                  } else {
+                    readAt(
+                        Math.max(index, latest), read, it -> respond.accept(confirmed(it, latest)));
+                  }
+                },
+                port.loop());
+  }
+
+  private static Response.Builder confirmed(Response.Builder response, long index) {
+    if (response.hasLookups()) {
+      response.getLookupsBuilder().setConfirmedIndex(index);
+    }
+    return response;
   }
 
   /** Responds in a new task of the port's thread, and thus after the events up to the index. */
@@ -190,7 +218,8 @@ final class ClientReads {
     List<Response.Builder> responses = new ArrayList<>();
     int bytes = 0;
     while (responses.size() < group.size() && bytes < GROUP_BYTES) {
-      Response.Builder response = run(group.get(responses.size()));
+      Query query = group.get(responses.size());
+      Response.Builder response = run(query.read(), query.table());
       int size = response.build().getSerializedSize();
       responses.add(size > BYTES_MAX ? tooLarge() : response);
       bytes += size;
@@ -216,12 +245,11 @@ final class ClientReads {
         : work.admit(Work.listing(FollowedQueues.ROWS_MAX, port.backend().state().leases()), task);
   }
 
-  private Response.Builder run(Query query) {
-    Read read = query.read();
-    LeaseStore.Reading table = query.table();
+  private Response.Builder run(Read read, LeaseStore.Reading table) {
     try {
       return switch (read.getQueryCase()) {
         case FIND -> find(read.getFind(), table);
+        case LOOKUPS -> lookUp(read.getLookups(), table);
         case PAGE -> page(read.getPage(), table);
         case CLAIMS -> claims(read.getClaims(), table);
         case FIND_CHECKPOINT -> findCheckpoint(read.getFindCheckpoint(), table);
@@ -232,6 +260,20 @@ final class ClientReads {
     } catch (RuntimeException e) {
       return Failures.of(e);
     }
+  }
+
+  private Response.Builder lookUp(Read.Lookups lookups, LeaseStore.Reading table) {
+    List<Read> queries = lookups.getQueriesList();
+    if (queries.size() > ClientProtocol.LOOKUPS_MAX
+        || !queries.stream().allMatch(ClientProtocol::isLookup)) {
+      return Failures.of(
+          Failure.Code.INVALID,
+          "a read may combine only up to %s lookups of one lease or checkpoint"
+              .formatted(ClientProtocol.LOOKUPS_MAX));
+    }
+    LookupResults.Builder results = LookupResults.newBuilder();
+    queries.forEach(query -> results.addResults(run(query, table)));
+    return Response.newBuilder().setLookups(results);
   }
 
   private Response.Builder find(String name, LeaseStore.Reading table) {

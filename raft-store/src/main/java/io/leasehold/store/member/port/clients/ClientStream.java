@@ -11,6 +11,7 @@ import io.leasehold.store.protocol.proto.ClientProtos.Failure;
 import io.leasehold.store.protocol.proto.ClientProtos.Hello;
 import io.leasehold.store.protocol.proto.ClientProtos.Request;
 import io.leasehold.store.protocol.proto.ClientProtos.Response;
+import io.leasehold.store.protocol.proto.ClientProtos.ResponseOrBuilder;
 import io.leasehold.store.protocol.proto.ClientProtos.Watch;
 import io.leasehold.time.Timer;
 import java.time.Duration;
@@ -25,9 +26,6 @@ import org.jspecify.annotations.Nullable;
 final class ClientStream extends ServerCall.Listener<Request> {
 
   static final Duration HELLO_TIMEOUT = Duration.ofSeconds(10);
-
-  /** The limit for all requests but proposals. */
-  private static final int SMALL_REQUEST_BYTES_MAX = 4_096;
 
   private final PortContext port;
   private final ClientHub hub;
@@ -148,7 +146,9 @@ final class ClientStream extends ServerCall.Listener<Request> {
   private void dispatch(Request request, Joined client) {
     long id = request.getId();
     int bytesMax =
-        request.hasPropose() ? ClientProtocol.REQUEST_BYTES_MAX : SMALL_REQUEST_BYTES_MAX;
+        request.hasPropose()
+            ? ClientProtocol.REQUEST_BYTES_MAX
+            : ClientProtocol.SMALL_REQUEST_BYTES_MAX;
     if (request.getSerializedSize() > bytesMax) {
       respond(
           id,
@@ -232,13 +232,18 @@ final class ClientStream extends ServerCall.Listener<Request> {
   }
 
   private void respond(long id, Response.Builder response) {
-    if (response.hasFailure() && response.getFailure().getCode() != Failure.Code.UNAVAILABLE) {
-      caller.rejected(response.getFailure().getMessage());
-    }
+    noteRejection(response);
+    response.getLookups().getResultsList().forEach(this::noteRejection);
     hub.commits += response.hasReply() ? 1 : 0;
     hub.reportGap();
     hub.topology.push(out);
     out.send(response.setId(id).build());
+  }
+
+  private void noteRejection(ResponseOrBuilder response) {
+    if (response.hasFailure() && response.getFailure().getCode() != Failure.Code.UNAVAILABLE) {
+      caller.rejected(response.getFailure().getMessage());
+    }
   }
 
   @Override

@@ -39,6 +39,7 @@ public final class TableReader implements ExpiryView, AutoCloseable {
   private final ClaimFloors floors;
   private final RowCodec.Applied applied;
   private final StoreState state;
+  private long nowNanos;
 
   TableReader(Database database, ClaimFloors floors) {
     this.floors = floors;
@@ -48,10 +49,19 @@ public final class TableReader implements ExpiryView, AutoCloseable {
     try {
       this.applied = rows.applied().orElse(new RowCodec.Applied(0, 0));
       this.state = rows.state();
+      this.nowNanos = state.leaseTimeNanos();
     } catch (TableException e) {
       database.close(view);
       throw e;
     }
+  }
+
+  /** Counts the leases' remaining time from a leader's clock, unless the table is more recent. */
+  public TableReader notBefore(long term, long leaseTimeNanos) {
+    if (applied.term() <= term) {
+      nowNanos = Math.max(nowNanos, leaseTimeNanos);
+    }
+    return this;
   }
 
   public long appliedIndex() {
@@ -148,7 +158,7 @@ public final class TableReader implements ExpiryView, AutoCloseable {
                   .formatted(database.folder(), lease.name(), lease.holder().session()),
               null));
     }
-    long remainingNanos = lease.expiryNanos(session.get().renewedNanos()) - state.leaseTimeNanos();
+    long remainingNanos = lease.expiryNanos(session.get().renewedNanos()) - nowNanos;
     return new LeaseReading(lease, Math.max(0, remainingNanos));
   }
 

@@ -271,6 +271,11 @@ final class ClientQuotaTest {
     }
 
     @Override
+    public CompletionStage<Long> confirmRead() {
+      return member.confirmRead();
+    }
+
+    @Override
     public CompletionStage<LeaseStore.Reading> readAt(long index) {
       return member.readAt(index);
     }

@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** A client port without a network, on the real rules, a table in memory and virtual time. */
@@ -55,6 +56,8 @@ public final class FakeMember implements Backend, WholeTableReading {
   int queries;
   int listings;
   Runnable afterListing = () -> {};
+  Supplier<CompletionStage<Long>> confirmation =
+      () -> CompletableFuture.completedFuture(table.appliedIndex());
 
   public FakeMember(UnaryOperator<ClientPortConfig> change) {
     settings = change.apply(ClientPortConfig.of(7));
@@ -127,6 +130,11 @@ public final class FakeMember implements Backend, WholeTableReading {
     return partitioned
         ? new CompletableFuture<>()
         : CompletableFuture.completedFuture(apply(batch));
+  }
+
+  @Override
+  public CompletionStage<Long> confirmRead() {
+    return confirmation.get();
   }
 
   @Override
