@@ -32,8 +32,9 @@ public interface WholeTableReading extends LeaseStore.Reading {
             .toList());
   }
 
+  /** Extends no page, like a member of release 16. */
   @Override
-  default LeasePage pageAcross(List<String> prefixes, String after, int limit) {
+  default LeasePage pageAcross(List<String> prefixes, String after, int limit, int extendedLimit) {
     Moment rest = page("", after, Integer.MAX_VALUE);
     return ClientCodec.toProto(
         rest.index(),

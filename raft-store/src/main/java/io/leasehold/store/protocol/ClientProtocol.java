@@ -29,6 +29,9 @@ public final class ClientProtocol {
   /** The most unanswered proposals of a stream and, separately, the most unanswered reads. */
   public static final int IN_FLIGHT_MAX = 1_024;
 
+  /** The size at which a page that is beyond its limit ends. */
+  public static final int EXTENDED_PAGE_BYTES = 128 << 10;
+
   /** The most queries in one {@code Read.Lookups}. */
   public static final int LOOKUPS_MAX = 32;
 

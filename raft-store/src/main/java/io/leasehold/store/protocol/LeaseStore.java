@@ -243,8 +243,10 @@ public interface LeaseStore {
      * Like {@link #page}, for several prefixes at one index, in the form of the client protocol.
      *
      * @param prefixes in {@link LeaseInspector#NAME_ORDER}; none may start with another
+     * @param extendedLimit the most rows, if they have less than {@link
+     *     ClientProtocol#EXTENDED_PAGE_BYTES}
      */
-    LeasePage pageAcross(List<String> prefixes, String after, int limit);
+    LeasePage pageAcross(List<String> prefixes, String after, int limit, int extendedLimit);
 
     /**
      * Returns one page of a session's claims.

@@ -373,7 +373,7 @@ public final class RemoteTransport implements Transport, AutoCloseable {
   @Override
   public CompletionStage<View> readAt(long index) {
     Barrier known = Barrier.at(index);
-    return reads.submit(known, Read.newBuilder(), _ -> new RemoteView(reads, known));
+    return reads.submit(known, Read.newBuilder(), _ -> new RemoteView(runtime, reads, known));
   }
 
   /** The query asks for the confirmation, which saves a message in each direction. */
@@ -388,7 +388,7 @@ public final class RemoteTransport implements Transport, AutoCloseable {
   /** Returns the view immediately, because each of its queries waits for the barrier. */
   @Override
   public CompletionStage<View> viewAt(Barrier barrier) {
-    return CompletableFuture.completedFuture(new RemoteView(reads, barrier));
+    return CompletableFuture.completedFuture(new RemoteView(runtime, reads, barrier));
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.leasehold.raft.internal.remote;
 
 import io.leasehold.SavedCheckpoint;
+import io.leasehold.raft.internal.runtime.ClientRuntime;
 import io.leasehold.raft.internal.session.ClientSettings;
 import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.store.core.CheckpointPage;
@@ -10,6 +11,7 @@ import io.leasehold.store.core.SessionId;
 import io.leasehold.store.protocol.LeaseReading;
 import io.leasehold.store.protocol.LeaseStore;
 import io.leasehold.store.protocol.codec.ClientCodec;
+import io.leasehold.store.protocol.proto.ClientProtos.LeasePage;
 import io.leasehold.store.protocol.proto.ClientProtos.Read;
 import io.leasehold.store.protocol.proto.ClientProtos.Response;
 import java.util.ArrayList;
@@ -20,14 +22,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /** Reads a member's table at or after a barrier. Long lists are read in chunks. Thread-safe. */
-record RemoteView(ReadQueue reads, Transport.Barrier barrier) implements Transport.View {
+record RemoteView(ClientRuntime runtime, ReadQueue reads, Transport.Barrier barrier)
+    implements Transport.View {
 
   /**
-   * The most rows per read. A watch's page must fit in one read, because the watch needs a single
-   * log index for the page. A read asks for no more after short rows, because the next ones may
-   * have 2 KB each. They must cross a slow link within one timeout, and renewals wait behind them.
+   * The most rows per read, unless they are short. A watch's page must fit in one read, because the
+   * watch needs a single log index for the page. Rows may have 2 KB each. They must cross a slow
+   * link within one timeout, and renewals wait behind them.
    */
   private static final int CHUNK_ROWS = ClientSettings.BATCH_SIZE;
+
+  /** The most leases per read. The member ends such a chunk by its size. */
+  private static final int SHORT_ROWS = 4 * CHUNK_ROWS;
 
   @Override
   public CompletionStage<LeaseStore.Moment> find(String name) {
@@ -37,34 +43,44 @@ record RemoteView(ReadQueue reads, Transport.Barrier barrier) implements Transpo
   @Override
   public CompletionStage<LeaseStore.Moment> page(String prefix, String after, int limit) {
     CompletableFuture<LeaseStore.Moment> result = new CompletableFuture<>();
-    readChunk(prefix, after, limit, new ArrayList<>(), result);
+    readChunk(prefix, after, limit, CompletableFuture.completedFuture(new ArrayList<>()), result);
     return result;
   }
 
+  /** Each chunk but the last is decoded off the strand, while the member reads the next. */
   private void readChunk(
       String prefix,
       String after,
-      int limit,
-      List<LeaseReading> rows,
+      int left,
+      CompletableFuture<List<LeaseReading>> earlier,
       CompletableFuture<LeaseStore.Moment> result) {
-    int wanted = Math.min(CHUNK_ROWS, limit - rows.size());
+    int wanted = Math.min(CHUNK_ROWS, left);
     Read.Page.Builder page =
         Read.Page.newBuilder().setPrefix(prefix).setAfter(after).setLimit(wanted);
+    if (left > wanted) {
+      page.setExtendedLimit(Math.min(SHORT_ROWS, left));
+    }
     var _ =
         reads
-            .submit(barrier, Read.newBuilder().setPage(page), RemoteView::moment)
-            .thenAccept(chunk -> {
-              rows.addAll(chunk.leases());
-              if (chunk.leases().size() < wanted || rows.size() >= limit) {
-                result.complete(new LeaseStore.Moment(chunk.index(), rows));
-              } else {
-                readChunk(prefix, rows.getLast().lease().name(), limit, rows, result);
+            .submit(barrier, Read.newBuilder().setPage(page), RemoteView::leases)
+            .thenCompose(chunk -> {
+              int count = chunk.getLeasesCount();
+              if (count < wanted || count >= left) {
+                return earlier.thenApply(rows ->
+                    result.complete(new LeaseStore.Moment(chunk.getIndex(), append(rows, chunk))));
               }
+              CompletableFuture<List<LeaseReading>> decoded =
+                  earlier.thenApplyAsync(rows -> append(rows, chunk), runtime::offload);
+              readChunk(
+                  prefix, chunk.getLeases(count - 1).getName(), left - count, decoded, result);
+              return CompletableFuture.completedFuture(false);
             })
-            .exceptionally(failure -> {
-              result.completeExceptionally(failure);
-              return null;
-            });
+            .exceptionally(result::completeExceptionally);
+  }
+
+  private static List<LeaseReading> append(List<LeaseReading> rows, LeasePage chunk) {
+    rows.addAll(ClientCodec.leases(chunk));
+    return rows;
   }
 
   @Override
@@ -113,10 +129,14 @@ record RemoteView(ReadQueue reads, Transport.Barrier barrier) implements Transpo
   }
 
   private static LeaseStore.Moment moment(Response response) {
+    LeasePage page = leases(response);
+    return new LeaseStore.Moment(page.getIndex(), ClientCodec.leases(page));
+  }
+
+  private static LeasePage leases(Response response) {
     if (!response.hasLeases()) {
       throw new IllegalArgumentException("expected leases, but got " + response.getBodyCase());
     }
-    return new LeaseStore.Moment(
-        response.getLeases().getIndex(), ClientCodec.leases(response.getLeases()));
+    return response.getLeases();
   }
 }

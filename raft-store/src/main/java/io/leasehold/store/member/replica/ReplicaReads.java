@@ -189,8 +189,8 @@ final class ReplicaReads {
     }
 
     @Override
-    public LeasePage pageAcross(List<String> prefixes, String after, int limit) {
-      return readAndClose(open(), view -> view.encodedPage(prefixes, after, limit));
+    public LeasePage pageAcross(List<String> prefixes, String after, int limit, int extendedLimit) {
+      return readAndClose(open(), view -> view.encodedPage(prefixes, after, limit, extendedLimit));
     }
 
     @Override

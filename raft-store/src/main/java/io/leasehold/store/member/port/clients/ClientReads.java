@@ -152,7 +152,11 @@ final class ClientReads {
   private static int rowsOf(Read read) {
     return read.hasAll()
         ? ClientProtocol.ROWS_MAX
-        : Math.max(read.getPage().getLimit(), read.getCheckpointPage().getLimit());
+        : Math.max(rowsOf(read.getPage()), read.getCheckpointPage().getLimit());
+  }
+
+  private static int rowsOf(Read.Page page) {
+    return Math.max(page.getLimit(), Math.min(page.getExtendedLimit(), ClientProtocol.ROWS_MAX));
   }
 
   private final class Queries {
@@ -254,7 +258,7 @@ final class ClientReads {
         case CLAIMS -> claims(read.getClaims(), table);
         case FIND_CHECKPOINT -> findCheckpoint(read.getFindCheckpoint(), table);
         case CHECKPOINT_PAGE -> checkpointPage(read.getCheckpointPage(), table);
-        case ALL -> list("", "", ClientProtocol.ROWS_MAX + 1, table);
+        case ALL -> list("", "", ClientProtocol.ROWS_MAX + 1, 0, table);
         case FOLLOW, QUERY_NOT_SET -> throw new IllegalArgumentException("the read has no query");
       };
     } catch (RuntimeException e) {
@@ -291,10 +295,12 @@ final class ClientReads {
 
   private Response.Builder page(Read.Page page, LeaseStore.Reading table) {
     return faultInLimit(page.getLimit(), ClientProtocol.ROWS_MAX)
-        .orElseGet(() -> list(page.getPrefix(), page.getAfter(), page.getLimit(), table));
+        .orElseGet(
+            () -> list(page.getPrefix(), page.getAfter(), page.getLimit(), rowsOf(page), table));
   }
 
-  private Response.Builder list(String prefix, String after, int limit, LeaseStore.Reading table) {
+  private Response.Builder list(
+      String prefix, String after, int limit, int extendedLimit, LeaseStore.Reading table) {
     List<String> permitted = policy.names().within(prefix);
     if (permitted.isEmpty()) {
       return denied(
@@ -305,7 +311,7 @@ final class ClientReads {
     if (!prefix.isEmpty() && after.startsWith(prefix) && !policy.names().contains(after)) {
       return denied("read the leases after " + Quoted.text(after));
     }
-    return leases(table.pageAcross(permitted, after, limit));
+    return leases(table.pageAcross(permitted, after, limit, extendedLimit));
   }
 
   private Response.Builder findCheckpoint(String name, LeaseStore.Reading table) {

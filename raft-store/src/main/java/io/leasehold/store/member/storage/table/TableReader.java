@@ -10,6 +10,7 @@ import io.leasehold.store.core.Session;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.store.core.StoreState;
 import io.leasehold.store.core.StoredCheckpoint;
+import io.leasehold.store.protocol.ClientProtocol;
 import io.leasehold.store.protocol.LeaseReading;
 import io.leasehold.store.protocol.codec.ClientCodec;
 import io.leasehold.store.protocol.codec.RowCodec;
@@ -23,7 +24,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 
 /**
@@ -75,7 +76,9 @@ public final class TableReader implements ExpiryView, AutoCloseable {
 
   /** Returns all held leases, ordered by the UTF-8 bytes of their names. */
   public List<LeaseReading> leases() {
-    return scan(List.of(""), "", Integer.MAX_VALUE, (reading, _) -> reading);
+    List<LeaseReading> found = new ArrayList<>();
+    scan(List.of(""), "", (reading, _) -> found.add(reading));
+    return found;
   }
 
   /**
@@ -83,33 +86,47 @@ public final class TableReader implements ExpiryView, AutoCloseable {
    * Omits the queues, which can take over a megabyte each.
    */
   public List<LeaseReading> page(String prefix, String after, int limit) {
-    return scan(List.of(prefix), after, limit, (reading, _) -> reading.withoutQueue());
+    List<LeaseReading> found = new ArrayList<>();
+    scan(
+        List.of(prefix),
+        after,
+        (reading, _) -> found.add(reading.withoutQueue()) && found.size() < limit);
+    return found;
   }
 
-  /** Like {@link #page}, for ordered prefixes, in the form of the client protocol. */
-  public LeasePage encodedPage(List<String> prefixes, String after, int limit) {
-    return LeasePage.newBuilder()
-        .setIndex(appliedIndex())
-        .addAllLeases(scan(prefixes, after, limit, ClientCodec::toProto))
-        .build();
+  /** See {@link io.leasehold.store.protocol.LeaseStore.Reading#pageAcross}. */
+  public LeasePage encodedPage(List<String> prefixes, String after, int limit, int extendedLimit) {
+    LeasePage.Builder page = LeasePage.newBuilder().setIndex(appliedIndex());
+    int[] bytes = {0};
+    scan(
+        prefixes,
+        after,
+        (reading, row) -> {
+          LeasePage.Lease lease = ClientCodec.toProto(reading, row);
+          bytes[0] += lease.getSerializedSize();
+          int count = page.addLeases(lease).getLeasesCount();
+          return count < limit
+              || (count < extendedLimit && bytes[0] < ClientProtocol.EXTENDED_PAGE_BYTES);
+        });
+    return page.build();
   }
 
-  private <T> List<T> scan(
-      List<String> prefixes, String after, int limit, BiFunction<LeaseReading, byte[], T> form) {
+  /** Visits each lease with its stored row, until the visitor returns false. */
+  private void scan(
+      List<String> prefixes, String after, BiPredicate<LeaseReading, byte[]> visitor) {
     Map<SessionId, Optional<Session>> sessions = new HashMap<>();
     Function<SessionId, Optional<Session>> read = rows::session;
-    List<T> found = new ArrayList<>();
-    for (int i = 0; i < prefixes.size() && found.size() < limit; i++) {
+    boolean[] more = {true};
+    for (int i = 0; i < prefixes.size() && more[0]; i++) {
       rows.leases(
           prefixes.get(i),
           after,
           (lease, row) -> {
             Optional<Session> session = sessions.computeIfAbsent(lease.holder().session(), read);
-            found.add(form.apply(reading(lease, session), row));
-            return found.size() < limit;
+            more[0] = visitor.test(reading(lease, session), row);
+            return more[0];
           });
     }
-    return found;
   }
 
   /** Returns the claims of a session that follow a cursor, up to a positive limit. */

@@ -104,9 +104,9 @@ final class ValueRowsTest {
     try (RocksLeaseTable table = RocksLeaseTable.open(folder);
         TableReader reader = table.reader()) {
       List<LeaseReading> all = reader.leases();
-      assertThat(reader.encodedPage(List.of("a/", "print"), "", 3))
+      assertThat(reader.encodedPage(List.of("a/", "print"), "", 3, 0))
           .isEqualTo(ClientCodec.toProto(6, List.of(all.get(0), all.get(1), all.get(3))));
-      assertThat(reader.encodedPage(List.of("a/", "b/"), "a/plain", 9))
+      assertThat(reader.encodedPage(List.of("a/", "b/"), "a/plain", 9, 0))
           .isEqualTo(ClientCodec.toProto(6, all.subList(1, 3)));
     }
   }
