@@ -78,6 +78,9 @@ public final class HttpPort implements Executor, AutoCloseable {
   private static final HttpServerOptions OPTIONS =
       new HttpServerOptions()
           .setHttp2ClearTextEnabled(false)
+          // The port has no WebSockets, but Vert.x would give each connection a handler for these.
+          .setPerFrameWebSocketCompressionSupported(false)
+          .setPerMessageWebSocketCompressionSupported(false)
           .setHandle100ContinueAutomatically(true)
           .setMaxInitialLineLength(REQUEST_LINE_BYTES_MAX)
           .setMaxHeaderSize(HEADER_BYTES_MAX)
