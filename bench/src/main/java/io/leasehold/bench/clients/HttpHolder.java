@@ -92,7 +92,7 @@ final class HttpHolder {
       after(PAUSE, this::acquire);
     } else if (connecting) {
       link.send(
-          "/live",
+          "/status",
           "",
           TTL,
           response ->
@@ -193,7 +193,7 @@ final class HttpHolder {
     replacing = false;
     if (link != null && openLinks() < 2) {
       moveToEnd(link);
-      link.send("/live", "", TTL, _ -> {});
+      link.send("/status", "", TTL, _ -> {});
     }
   }
 
