@@ -32,6 +32,7 @@ final class HttpFleet implements AutoCloseable {
 
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration LAG_PERIOD = Duration.ofMillis(100);
 
   // As in docs/deploy/members.yaml, with Kubernetes' defaults.
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
@@ -45,6 +46,12 @@ final class HttpFleet implements AutoCloseable {
   private final EventLoopGroup loop = new NioEventLoopGroup(1);
   private final List<Integer> ports;
   private final @Nullable SslContext tls;
+
+  /**
+   * The connections of {@link #request}. They stay open, because a busy member rejects new ones.
+   */
+  private final List<HttpLink> control;
+
   private final List<HttpHolder> holders = new ArrayList<>();
   private final Set<Integer> killed = new HashSet<>();
   private Tally tally = new Tally();
@@ -58,6 +65,9 @@ final class HttpFleet implements AutoCloseable {
     final Probes health = new Probes();
     long leastValidityNanos = Long.MAX_VALUE;
     int connections;
+
+    /** The longest delay of a due task on the callers' event loop. */
+    long lagNanos;
   }
 
   static final class Probes {
@@ -79,6 +89,19 @@ final class HttpFleet implements AutoCloseable {
                 .endpointIdentificationAlgorithm(null)
                 .trustManager(certificate.toFile())
                 .build();
+    this.control = newLinks();
+    measureLag();
+  }
+
+  private void measureLag() {
+    long due = System.nanoTime() + LAG_PERIOD.toNanos();
+    var _ =
+        schedule(
+            LAG_PERIOD,
+            () -> {
+              tally.lagNanos = Math.max(tally.lagNanos, System.nanoTime() - due);
+              measureLag();
+            });
   }
 
   /** Starts holders at even intervals. */
@@ -159,12 +182,12 @@ final class HttpFleet implements AutoCloseable {
     var _ = call(() -> killed.add(ports.get(member)));
   }
 
-  /** Sends one request on a new connection, and waits for its outcome. */
+  /** Sends one request, and waits for its outcome. */
   Response request(int member, String path, String body) {
-    HttpLink link = new HttpLink(this, ports.get(member));
+    HttpLink link = control.get(member);
     CompletableFuture<Response> response = new CompletableFuture<>();
     loop.execute(() -> link.send(path, body, REQUEST_TIMEOUT, response::complete));
-    return response.whenComplete((_, _) -> loop.execute(link::close)).join();
+    return response.join();
   }
 
   long count(Predicate<HttpHolder> which) {

@@ -40,7 +40,7 @@ import picocli.CommandLine.Option;
  * <p>Holders keep two connections by default. With a single one, they close it when a renewal fails
  * or takes 2 s, and try the next member. A holder whose own deadline passes counts as a loss. The
  * probes are those of docs/deploy/members.yaml, each on a new connection. All callers run on one
- * thread, on the members' cores.
+ * thread, on the members' cores. If that thread's lag is seconds, it can itself cause losses.
  */
 @Command(
     name = "http-fleet",
@@ -106,8 +106,8 @@ public final class HttpFleets implements Callable<Integer> {
     System.out.println(
         "| Phase | Took, s | Holding at the end | Losses | Of the first 30 | Least validity left, s | Connections opened"
             + " | 200 / 503 / handshake rejected / timeout / broken | Failed `/live` | Failed `/health`"
-            + " | CPU (JIT), s |");
-    System.out.println("| --- | --: | --: | --: | --: | --: | --: | --- | --- | --- | --- |");
+            + " | Callers' lag, s | CPU (JIT), s |");
+    System.out.println("| --- | --: | --: | --: | --: | --: | --: | --- | --- | --- | --: | --- |");
     List<Path> kept = new ArrayList<>();
     for (Row row : rows) {
       WorkFolder folder = WorkFolder.create("http-fleets");
@@ -216,7 +216,7 @@ public final class HttpFleets implements Callable<Integer> {
       long now = System.nanoTime();
       System.out.printf(
           Locale.ROOT,
-          "| %s | %.0f | %d of %d | %d | %d | %.1f | %d | %s | %d of %d%s | %d of %d%s | %s |%n",
+          "| %s | %.0f | %d of %d | %d | %d | %.1f | %d | %s | %d of %d%s | %d of %d%s | %.1f | %s |%n",
           phase,
           (now - phaseStart) / 1e9,
           holding,
@@ -236,6 +236,7 @@ public final class HttpFleets implements Callable<Integer> {
           tally.health.failed,
           tally.health.completed,
           tally.health.reachedThreshold ? ", unready" : "",
+          tally.lagNanos / 1e9,
           cpu.take());
       phaseStart = now;
       missed |= holding < holders || !tally.lost.isEmpty() || tally.live.reachedThreshold;
