@@ -573,8 +573,8 @@ tests:
         exp_alerts: &SingletonFailingFires
           - exp_labels: {severity: warning, singleton: poller}
             exp_annotations:
-              summary: "The task of singleton poller keeps failing"
-              remedy: &SingletonFailing "For a job, leasehold jobs shows the tick that failed or was skipped or abandoned, and leasehold jobs run repeats it. The instances' logs have the exceptions, and leasehold_singleton_failures_total shows where they occur. If only one instance fails, repair or replace it. If all do, check the services that the task uses."
+              summary: "Singleton poller has failed runs or missed ticks"
+              remedy: &SingletonFailing "For a job, leasehold jobs shows the tick that failed or was skipped or abandoned, and leasehold jobs run repeats it. Runs that succeed but outlast the period skip ticks too: shorten them, or lengthen the period. The instances' logs have any exceptions, and leasehold_singleton_failures_total shows where they occur. If only one instance fails, repair or replace it. If all do, check the services that the task uses."
       - {alertname: LeaseholdSingletonFailing, eval_time: 15m, exp_alerts: []}
 
   - name: a singleton's task fails once on each instance in turn
@@ -676,7 +676,7 @@ tests:
         exp_alerts: &BillingFails
           - exp_labels: {severity: warning, singleton: billing}
             exp_annotations:
-              summary: "The task of singleton billing keeps failing"
+              summary: "Singleton billing has failed runs or missed ticks"
               remedy: *SingletonFailing
       - {alertname: LeaseholdSingletonFailing, eval_time: 25m, exp_alerts: *BillingFails}
       - {alertname: LeaseholdJobNotSucceeding, eval_time: 29m, exp_alerts: []}
@@ -810,18 +810,18 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, group: report, key: acme}
             exp_annotations:
-              summary: "Key acme of job group report keeps failing"
+              summary: "Key acme of job group report is invalid, or has failed runs or missed ticks"
               remedy: &KeyFailing "Run leasehold jobs with the prefix GROUP/KEY for the outcome, and search the instances' logs for the key. Correct an invalid key in the source. If an old tick is still running, take a thread dump, restart its instance and give the group a timeout."
       - alertname: LeaseholdGroupKeyFailing
         eval_time: 16m
         exp_alerts:
           - exp_labels: {severity: warning, group: report, key: acme}
             exp_annotations:
-              summary: "Key acme of job group report keeps failing"
+              summary: "Key acme of job group report is invalid, or has failed runs or missed ticks"
               remedy: *KeyFailing
           - exp_labels: {severity: warning, group: report, key: zeta}
             exp_annotations:
-              summary: "Key zeta of job group report keeps failing"
+              summary: "Key zeta of job group report is invalid, or has failed runs or missed ticks"
               remedy: *KeyFailing
 
   - name: a source fails briefly, and then lastingly

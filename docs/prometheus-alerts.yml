@@ -204,8 +204,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The task of singleton {{ $labels.singleton }} keeps failing"
-          remedy: "For a job, leasehold jobs shows the tick that failed or was skipped or abandoned, and leasehold jobs run repeats it. The instances' logs have the exceptions, and leasehold_singleton_failures_total shows where they occur. If only one instance fails, repair or replace it. If all do, check the services that the task uses."
+          summary: "Singleton {{ $labels.singleton }} has failed runs or missed ticks"
+          remedy: "For a job, leasehold jobs shows the tick that failed or was skipped or abandoned, and leasehold jobs run repeats it. Runs that succeed but outlast the period skip ticks too: shorten them, or lengthen the period. The instances' logs have any exceptions, and leasehold_singleton_failures_total shows where they occur. If only one instance fails, repair or replace it. If all do, check the services that the task uses."
 
       - alert: LeaseholdSingletonStuck
         expr: leasehold_singleton_stuck > 0
@@ -259,7 +259,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Key {{ $labels.key }} of job group {{ $labels.group }} keeps failing"
+          summary: "Key {{ $labels.key }} of job group {{ $labels.group }} is invalid, or has failed runs or missed ticks"
           remedy: "Run leasehold jobs with the prefix GROUP/KEY for the outcome, and search the instances' logs for the key. Correct an invalid key in the source. If an old tick is still running, take a thread dump, restart its instance and give the group a timeout."
 
       - alert: LeaseholdGroupSourceFailing
