@@ -10,6 +10,7 @@ import io.leasehold.time.Ticker;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Logs and counts the {@link TaskRun} of a tick, and describes its end for the record. */
@@ -66,9 +67,18 @@ final class TickObserver implements TaskRun.Observer {
           new Report(
               Level.INFO,
               "stops its tick of " + run.tickTime() + ", which the next holder continues"));
+    } else if (!log.atLeastOnce() && run.isInterruptible()) {
+      log.cancelledWithRollback(run.tickTime(), reason, exceededLimit());
     } else if (!run.hasTimedOut() || !attempt.repeats(reason)) {
       log.cancelled(run.tickTime(), reason);
     }
+  }
+
+  private Optional<String> exceededLimit() {
+    if (run.hasTimedOut()) {
+      return Optional.of("timeout");
+    }
+    return run.isHeld() ? Optional.of("shutdownGrace") : Optional.empty();
   }
 
   @Override

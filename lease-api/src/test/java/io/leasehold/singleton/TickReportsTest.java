@@ -9,9 +9,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The warnings and statistics of a job's ticks. */
@@ -27,6 +29,49 @@ final class TickReportsTest extends JobTestBase {
     time.advance(ofSeconds(9));
     job.last().ended.completeExceptionally(new InterruptedException());
     assertThat(log.levels()).containsExactly(Level.WARNING);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "stop | atLeastOnce(), a longer shutdownGrace, or interruptOnCancel(false)",
+        "timeout | atLeastOnce(), a longer timeout, or interruptOnCancel(false)",
+        "loss | atLeastOnce() or interruptOnCancel(false)"
+      })
+  void interruptedTickWarnsOfItsRollbackWithTheRemediesForItsCause(String cause, String remedies) {
+    assertThat(cancelBlockingTick(everyMinute("a"), cause))
+        .contains("is not repeated", "transaction rolls back, even if its work is complete")
+        .endsWith("; use " + remedies);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void tickThatIsRepeatedOrNotInterruptedWarnsOfNoRollback(boolean repeated) {
+    Singleton.Builder builder =
+        repeated ? everyMinute("a").atLeastOnce() : everyMinute("a").interruptOnCancel(false);
+
+    assertThat(cancelBlockingTick(builder, "stop")).endsWith("shutdownGrace of 20 s");
+  }
+
+  /** Returns the warning. The task ignores its interrupt, so that only this thread logs. */
+  private String cancelBlockingTick(Singleton.Builder builder, String cause) {
+    CompletableFuture<Void> end = new CompletableFuture<>();
+    Singleton singleton = builder.timeout(ofSeconds(30)).start(_ -> end.join());
+    try {
+      time.runDue();
+      switch (cause) {
+        case "stop" -> assertThat(singleton.stop()).isNotDone();
+        case "loss" -> cluster.disconnect("a");
+        default -> {}
+      }
+      time.advance(ofSeconds(31));
+      List<String> warnings = log.messages().stream().filter(it -> it.contains(CANCELLED)).toList();
+      assertThat(warnings).hasSize(1);
+      return warnings.getFirst();
+    } finally {
+      end.complete(null);
+    }
   }
 
   @Test

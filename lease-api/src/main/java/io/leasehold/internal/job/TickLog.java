@@ -59,6 +59,18 @@ public record TickLog(String name, boolean atLeastOnce) {
     warn("cancelled its tick of %s, which %s: %s".formatted(tick, outcome, reason));
   }
 
+  /**
+   * Logs the cancellation of a tick that is interrupted, and not repeated.
+   *
+   * @param limit the option that has ended the tick; empty after a loss
+   */
+  public void cancelledWithRollback(Instant tick, String reason, Optional<String> limit) {
+    cancelled(
+        tick,
+        "%s; an open Spring transaction rolls back, even if its work is complete; use atLeastOnce()%s or interruptOnCancel(false)"
+            .formatted(reason, limit.map(", a longer %s,"::formatted).orElse("")));
+  }
+
   public void stuck(Instant tick, Duration since) {
     warn(
         "is stuck in its tick of %s, which timed out %s ago; %s"
