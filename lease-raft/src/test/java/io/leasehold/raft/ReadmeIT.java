@@ -38,7 +38,7 @@ final class ReadmeIT {
 
   /** Does not run the result, because its ports are fixed. */
   @Test
-  void clusterAndJobCompileWithTheListedImports(@TempDir Path directory) throws IOException {
+  void clusterJobAndGroupCompileWithTheListedImports(@TempDir Path directory) throws IOException {
     String readme = Files.readString(README);
     List<String> blocks = find(JAVA_BLOCK, readme);
     String imports =
@@ -46,9 +46,10 @@ final class ReadmeIT {
             .map(type -> "import " + type + ";\n")
             .collect(joining());
     String upToBody = find("(?s)(.*void main.*?\\{)", blocks.get(0)).get(0);
-    String program = imports + upToBody + blocks.get(1) + blocks.get(2) + "}}";
+    String program = imports + upToBody + String.join("", blocks.subList(1, blocks.size())) + "}}";
     Path page = Files.writeString(directory.resolve("edited.md"), "```java\n" + program + "```");
 
+    assertThat(program).contains("Singleton.builder", "JobGroup.builder");
     assertThat(DocumentedJava.assertCompiles(List.of(page), "", directory)).isOne();
   }
 

@@ -27,6 +27,7 @@ final class ReadmeTest {
       import io.leasehold.*;
       import io.leasehold.LeaseEvent.Kind;
       import io.leasehold.fencing.*;
+      import io.leasehold.group.*;
       import io.leasehold.lock.*;
       import io.leasehold.memory.*;
       import io.leasehold.partition.*;
@@ -42,6 +43,7 @@ final class ReadmeTest {
       import java.nio.file.Path;
       import java.sql.*;
       import java.time.Duration;
+      import java.time.Instant;
       import java.time.LocalTime;
       import java.time.ZoneId;
       import java.time.temporal.ChronoUnit;
@@ -126,6 +128,17 @@ final class ReadmeTest {
     assertThat(between(read("README.md"), "<dependency>", "</dependency>"))
         .contains("<version>" + version + "</version>");
     assertThat(read("lease-raft/src/it/pom.xml")).contains("<leasehold.version>" + version + "<");
+  }
+
+  @Test
+  void quickStartUsesTheDefaultVersionAndTheTestedSpringBoot() throws IOException {
+    String pom = read("pom.xml");
+    String page = read("docs/quickstart.md");
+
+    assertThat(between(page, "<dependency>", "</dependency>"))
+        .contains("<version>" + between(pom, "<revision>", "</revision>") + "</version>");
+    assertThat(between(page, "<parent>", "</parent>"))
+        .contains("<version>" + between(pom, "<spring-boot.version>", "<") + "</version>");
   }
 
   @Test
