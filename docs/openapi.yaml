@@ -31,6 +31,14 @@ paths:
         With node renewal, a later release by the same owner ends the acquire, and acquiring a held lease again keeps its TTL and value.
 
 
+        With node renewal, repeat an acquire whose response is lost. To give it up, close its connection, and then release.
+        A release without a response can still end a later grant, so acquire again under another owner.
+
+
+        A disconnect can go unnoticed for 25 s or longer if the caller's host vanishes, or it has pipelined over 8 KiB.
+        With node renewal, a grant to such a caller stays held.
+
+
         With caller renewal, each hold or waiter uses a session. Acquires without an identity get 503 while the store has
         20,000 sessions of any kind.
 

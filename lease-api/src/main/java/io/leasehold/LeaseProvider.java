@@ -28,6 +28,13 @@ import java.util.function.Supplier;
  * already complete, and a recipe's {@code onCancel} actions in {@code stepDown} or {@code close}.
  * The rule also does not cover Ratis' threads, which can run the watchers and stages of a bare
  * {@code StoreNode}, or the JDK's, which run the timeouts of a Pekko lease.
+ *
+ * <p>Semaphores, read-write leases and {@code acquireAll} need your {@code callbackExecutor} for
+ * each step, so on its threads use only their asynchronous forms.
+ *
+ * <p>A wrapper of a provider or its leases must forward the default methods {@code timedLease},
+ * {@code checkpoint}, {@code releaseOnClose} and {@code expireOnClose}, and a wrapper of an
+ * inspector its three methods for checkpoints. It should also forward {@link Lease#fencingToken()}.
  */
 public interface LeaseProvider extends AutoCloseable {
 

@@ -50,8 +50,14 @@ import org.jspecify.annotations.Nullable;
  *   <li>A key that leaves the source keeps its record, so its return is like the end of a downtime.
  *       See {@link #retire}.
  *   <li>If a partition has at least two keys and all of them fail on this instance, the partition's
- *       task fails, and so the partition moves.
+ *       task fails. After three failures in a row the partition moves, which needs {@code
+ *       atLeastOnce()} or a short period. If the keys fail everywhere, their ticks can resume a
+ *       minute after the cause has ended.
  * </ul>
+ *
+ * <p>A group can replace your own partitions that start a job per key, in a rolling deployment.
+ * Keep the jobs' names and schedules, and no tick is lost or repeated. Omit cancelled keys from the
+ * source, and {@link #retire} them.
  */
 public final class JobGroup implements AutoCloseable {
 

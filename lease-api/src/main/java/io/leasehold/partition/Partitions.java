@@ -392,6 +392,10 @@ public final class Partitions implements AutoCloseable {
     /**
      * Sets the factory for task threads. The default creates daemon threads with the context class
      * loader of the caller of {@link #build} or {@link #start}, and no inheritable thread-locals.
+     *
+     * <p>Interrupting a virtual thread closes the socket that it waits on, while the call can still
+     * take effect, and so overlap with the next run. With virtual threads, pass false to {@link
+     * #interruptOnCancel}, and give every call a timeout.
      */
     public Builder threadFactory(ThreadFactory factory) {
       this.threads = requireNonNull(factory, "factory");

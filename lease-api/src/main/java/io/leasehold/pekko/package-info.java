@@ -52,6 +52,18 @@
  * <p><b>Split brain resolver.</b> Its lease is kept for {@code release-after} from a decision, even
  * if the system terminates. An embedded store cannot arbitrate without its own quorum: no side gets
  * the lease, and every side downs itself.
+ *
+ * <p>A failed link between two nodes downs both, which can end an embedded quorum, so restart
+ * downed nodes automatically. The winner keeps the lease for {@code release-after}, 40 s by
+ * default. If it crashes or restarts, a further failure within that time downs every node. On the
+ * Kubernetes backend, that time is over 30 s longer, and may never end unless the conditions in
+ * docs/integrations.md, "One-shot jobs" hold. Without them, use <a
+ * href="https://pekko.apache.org/docs/pekko-management/current/kubernetes-lease.html">Pekko's own
+ * Kubernetes lease</a>, and stop all nodes for that change.
+ *
+ * <p><b>Limits.</b> Each shard in use is one lease, and one node may have to run them all, so check
+ * a remote client's {@code client-max-leases}. Pekko's singleton proxy (as of 1.7.1) may not find a
+ * singleton that has lost and regained its lease.
  */
 @NullMarked
 package io.leasehold.pekko;

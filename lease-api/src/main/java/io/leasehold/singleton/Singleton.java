@@ -605,8 +605,11 @@ public final class Singleton implements AutoCloseable {
     /**
      * Sets the factory for task threads. The default creates daemon threads with the context class
      * loader of the caller of {@link #build} or {@link #start}, and no inheritable thread-locals.
-     * Interrupting a virtual thread closes the socket that it waits on, and busy virtual threads
-     * delay each other.
+     * Busy virtual threads delay each other.
+     *
+     * <p>Interrupting a virtual thread closes the socket that it waits on, while the call can still
+     * take effect, and so overlap with the next run. With virtual threads, pass false to {@link
+     * #interruptOnCancel}, and give every call a timeout.
      */
     public Builder threadFactory(ThreadFactory factory) {
       this.threads = requireNonNull(factory, "factory");

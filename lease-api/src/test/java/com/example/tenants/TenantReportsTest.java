@@ -5,12 +5,15 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.group.JobGroup;
 import io.leasehold.memory.InMemoryCluster;
+import io.leasehold.testing.DocumentedJava;
 import io.leasehold.time.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
@@ -25,6 +28,11 @@ final class TenantReportsTest {
         Files.readString(Path.of("src/test/java/com/example/tenants/TenantReports.java"));
 
     assertThat(PAGE).content().contains(source.substring(source.indexOf("@Configuration")));
+  }
+
+  @Test
+  void pageCompilesWithItsOwnImports(@TempDir Path directory) throws IOException {
+    assertThat(DocumentedJava.assertCompiles(List.of(PAGE), "", directory)).isOne();
   }
 
   @Test

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the manual's test of a paused holder, as printed and without each half of its fencing. */
+/** Runs the manual's unit tests as printed, and the paused holder's without each of its fences. */
 final class GuideExampleTest {
 
   private static final String PROGRAM =
@@ -24,7 +24,7 @@ final class GuideExampleTest {
       import io.leasehold.memory.*;
       import io.leasehold.singleton.*;
       import io.leasehold.time.*;
-      import java.time.Duration;
+      import java.time.*;
       import java.util.*;
       import java.util.concurrent.*;
 
@@ -41,6 +41,11 @@ final class GuideExampleTest {
   @Test
   void fencedExamplePasses() throws Exception {
     run(example());
+  }
+
+  @Test
+  void scheduleExamplePasses() throws Exception {
+    run(example("A schedule"));
   }
 
   @Test
@@ -62,8 +67,12 @@ final class GuideExampleTest {
   }
 
   private static String example() throws IOException {
+    return example("A paused holder");
+  }
+
+  private static String example(String heading) throws IOException {
     String guide = Files.readString(Path.of("..", "docs", "unit-tests.md"));
-    int start = guide.indexOf("```java", guide.indexOf("## A paused holder")) + "```java".length();
+    int start = guide.indexOf("```java", guide.indexOf("## " + heading)) + "```java".length();
     return guide.substring(start, guide.indexOf("```", start));
   }
 

@@ -42,21 +42,24 @@ final class PositionExamplesTest extends OperatedJobBase {
     return poll;
   }
 
-  private SingletonTask importAll() {
-    SingletonTask importAll =
-        context -> {
-          Checkpoint position = context.checkpoint();
+  private Singleton hourlyImport(String node) {
+    return builder(node)
+        .timer(cluster.timer(node))
+        .every(Duration.ofHours(1))
+        .atLeastOnce()
+        .shutdownGrace(Duration.ZERO)
+        .interruptOnCancel(false) // a stop waits for the current page
+        .build(context -> {
           String tick = context.tickTime() + " ";
-          String saved = position.read().map(SavedCheckpoint::text).orElse("");
+          String saved = context.checkpoint().read().map(SavedCheckpoint::text).orElse("");
           int page = saved.startsWith(tick) ? Integer.parseInt(saved.substring(tick.length())) : 0;
           while (context.checkAlive() && importPage(page)) { // false after the last page
-            position.save(tick + ++page);
+            context.checkpoint().save(tick + ++page);
           }
           if (context.checkAlive()) {
-            position.delete();
+            context.checkpoint().delete();
           }
-        };
-    return importAll;
+        });
   }
 
   private String forwardOrdersAfter(String id) {
@@ -77,13 +80,9 @@ final class PositionExamplesTest extends OperatedJobBase {
   }
 
   private Singleton startImport(String node) {
-    return builder(node)
-        .timer(cluster.timer(node))
-        .every(ofDays(365))
-        .atLeastOnce()
-        .shutdownGrace(Duration.ZERO)
-        .interruptOnCancel(false)
-        .start(importAll());
+    Singleton job = hourlyImport(node);
+    job.start();
+    return job;
   }
 
   private void advanceUntil(Callable<Boolean> condition) {
@@ -107,7 +106,7 @@ final class PositionExamplesTest extends OperatedJobBase {
     String source =
         Files.readString(Path.of("src/test/java/io/leasehold/singleton/PositionExamplesTest.java"));
     assertThat(
-            Pattern.compile("```java\\R(SingletonTask [^`]+)```")
+            Pattern.compile("(?m)^ *((?:SingletonTask |\\.every\\()[^`]+)```")
                 .matcher(Files.readString(Path.of("../docs/checkpoints.md")))
                 .results())
         .hasSize(2)

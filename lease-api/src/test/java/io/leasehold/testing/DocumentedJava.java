@@ -22,8 +22,8 @@ public final class DocumentedJava {
   private DocumentedJava() {}
 
   /**
-   * Asserts that every block compiles. A block with a public type must compile unchanged; the
-   * others are wrapped in {@code context}.
+   * Asserts that every block compiles. A block with imports or a public type must compile
+   * unchanged; the others are wrapped in {@code context}.
    *
    * @param context the imports and the start of a class body, for the names that fragments assume
    * @return the number of blocks
@@ -53,7 +53,7 @@ public final class DocumentedJava {
                 .findFirst()
                 .orElse(name);
         String source =
-            type.equals(name)
+            type.equals(name) && !code.startsWith("import ")
                 ? context.replace("class Context", "abstract class " + name) + asMember(code) + "}"
                 : code;
         files.add(Files.writeString(directory.resolve(type + ".java"), source).toString());

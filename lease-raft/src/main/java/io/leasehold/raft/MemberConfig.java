@@ -43,6 +43,11 @@ import org.jspecify.annotations.Nullable;
  * which a later start deletes. You can delete the data directory after a close, unless the DLL was
  * unpacked there, or an abandoned snapshot transfer keeps a file open until a garbage collection.
  *
+ * <p>On NFS, SMB and FUSE, a lock may not reach other mounts, so a start first watches {@code
+ * node.lock} for 3 s. If a running member or its link is paused for that long, both processes can
+ * grant the same lease until the first notices and stops, about half a second later. Neither check
+ * works if the mount serves newly opened files from its cache, as with NFS' {@code nocto}.
+ *
  * <h2>Addresses</h2>
  *
  * <p>A host is any name that the JVM resolves, except {@code unix}. If it has several addresses,

@@ -114,6 +114,29 @@ import org.jspecify.annotations.Nullable;
  * a member's snapshots, backups and close wait, as does a new member's first entry. Writes wait
  * only after a further 16 MB.
  *
+ * <p>Ratis and gRPC bypass Leasehold's log queue, so a blocked appender stalls the replica on the
+ * rare occasions when they log. To rule that out, give only {@code org.apache.ratis} a non-blocking
+ * appender, such as Logback's {@code AsyncAppender} with {@code neverBlock}, and {@code
+ * additivity="false"}.
+ *
+ * <p>A blocked thread does not stop a member. Even after {@link #close()}, the data directory stays
+ * locked until the block or the process ends.
+ *
+ * <p>Kafka Streams 3.x brings an older RocksDB, so select a supported one and test both libraries
+ * with it. Flink needs its own {@code frocksdbjni}, so use a remote client there.
+ *
+ * <h2>Native library</h2>
+ *
+ * <p>A start unpacks RocksDB's library into {@code ROCKSDB_SHAREDLIB_DIR}, or else {@code
+ * java.io.tmpdir}. If that directory is missing, read-only or mounted {@code noexec}, it uses the
+ * data directory. A library on {@code java.library.path} takes precedence.
+ *
+ * <h2>Suspend</h2>
+ *
+ * <p>A suspend counts towards the deadlines on Linux, and with the etcd and Kubernetes backends.
+ * Otherwise waking loses all leases, also a remote client's: on macOS and Windows, where a wall
+ * clock that jumps over 500 ms ahead does too, on a 32-bit JVM, and if native access is denied.
+ *
  * <h2>Faster starts</h2>
  *
  * <p>Run a throwaway member or client once with {@code -XX:ArchiveClassesAtExit=leasehold.jsa}, and

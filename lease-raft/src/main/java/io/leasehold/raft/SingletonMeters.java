@@ -17,8 +17,13 @@ import io.micrometer.core.instrument.Tags;
  * <p>The gauge {@code waiting} includes the time in which the store is unavailable or the provider
  * is closed, but not a {@code stepDown} cooldown or the retry interval after a task.
  *
- * <p>In Spring, the shared series {@code (others)} has the sum of its recipes' counts and flags,
- * the oldest of their pauses, and the maximum of their other times and missed ticks.
+ * <p>In Spring, a recipe that starts at run time has meters until it has stopped. It lacks {@code
+ * started}, {@code waiting}, {@code next.tick}, {@code workers} and {@code keys}, and so the alerts
+ * about an absence. For those, register it before its start. Do not register short-lived names.
+ *
+ * <p>The first 100 such names have their own series, and later ones share {@code (others)}, except
+ * for up to 100 failing ones. That series has the sum of its recipes' counts and flags, the oldest
+ * of their pauses, and the maximum of their other times and missed ticks.
  */
 public final class SingletonMeters implements AutoCloseable {
 

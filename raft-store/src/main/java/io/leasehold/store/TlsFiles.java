@@ -41,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  * is no longer valid, or if the update removes a trusted CA. It checks only the dates if its
  * trusted file did not accept the previous certificate either, as when clients have a separate CA.
  *
+ * <p>A client cannot detect a wrong identity or cluster name in its new certificate, and {@code
+ * leasehold run} does not report a failed reload.
+ *
  * <p>The warning about an expiry begins seven days before it, but only in the last quarter of a
  * certificate's lifetime, or the last eighth of a CA's. A member also warns about the certificates
  * of up to 100 client identities.

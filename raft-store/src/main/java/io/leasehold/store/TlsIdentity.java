@@ -17,6 +17,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Every trusted certificate that matches a rule can take part in Raft, so a template must match
  * only names reserved for this cluster. A certificate that maps to several ids is rejected.
+ *
+ * <p>A certificate must not map to both a member and a client. Wildcard SANs and the common name
+ * never match. In a DNS name, <code>{id}</code> matches within one label and yields a lower-case
+ * id; other ids need their own rules. {@code leasehold:} URIs stay valid, so a running cluster can
+ * roll out the mapping, and then replace the certificates.
  */
 public final class TlsIdentity {
 

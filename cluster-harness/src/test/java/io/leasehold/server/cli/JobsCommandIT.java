@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
+import io.leasehold.group.JobGroup;
+import io.leasehold.group.Schedule;
 import io.leasehold.server.client.Responses;
 import io.leasehold.server.wire.JobRow;
 import io.leasehold.server.wire.Wire;
@@ -14,6 +16,7 @@ import io.leasehold.singleton.Jobs;
 import io.leasehold.singleton.Singleton;
 import io.leasehold.testing.RecordedLog;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -169,6 +172,45 @@ final class JobsCommandIT {
         .isEqualTo("Job \"bill\" has no record.\nDeleted its position.\n");
     assertThat(Responses.await(cluster.node("n1").inspector().listCheckpoints("", "", 9)))
         .isEmpty();
+  }
+
+  @Test
+  void commandsOfTheTenantsPagePauseAGroupFindItsFailingKeyAndResumeIt(@TempDir Path root)
+      throws IOException {
+    List<String> commands =
+        Files.readAllLines(Path.of("../docs/tenants.md")).stream()
+            .filter(line -> line.startsWith("leasehold "))
+            .toList();
+    assertThat(commands).hasSize(3);
+    cluster = new EmbeddedCluster(root);
+    LeaseSettings settings = LeaseSettings.of("report", "web-1", Duration.ofMinutes(1));
+    try (JobGroup _ =
+        JobGroup.builder(cluster.node("n1"), settings, () -> List.of("acme", "beta"), key -> key)
+            .schedule(_ -> Schedule.every(Duration.ofDays(1)))
+            .clock(InstantSource.fixed(FIRST))
+            .atLeastOnce()
+            .start((key, _) -> {
+              if (key.equals("beta")) {
+                throw new IOException("no rates");
+              }
+            })) {
+      eventually(() -> assertThat(succeed("jobs")).contains("SUCCEEDED", "FAILED"));
+
+      assertThat(linesOf(commands.get(0))).singleElement().asString().startsWith("Paused 2 of 2");
+      assertThat(linesOf(commands.get(1))).singleElement().asString().startsWith("report/beta");
+      assertThat(succeed("jobs", "--failing")).isEqualTo("No job is failing.\n");
+      assertThat(linesOf(commands.get(2))).singleElement().asString().startsWith("Resumed 2 of 2");
+      assertThat(succeed("jobs", "--failing")).contains("report/beta").doesNotContain("acme");
+    }
+  }
+
+  /** Runs {@code leasehold ARGUMENTS}, with an optional {@code | grep TEXT}. */
+  private List<String> linesOf(String command) {
+    String[] stages = command.substring("leasehold ".length()).split(" \\| grep ", -1);
+    return succeed(stages[0].split(" ", -1))
+        .lines()
+        .filter(line -> stages.length == 1 || line.contains(stages[1]))
+        .toList();
   }
 
   @Test
