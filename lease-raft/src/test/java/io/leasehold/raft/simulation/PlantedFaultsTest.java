@@ -75,7 +75,7 @@ final class PlantedFaultsTest {
     FaultyBuild build = FaultyBuild.with(fault.name(), fault.patches());
     long steps = 0;
     long first =
-        fault.name().startsWith("COMBINED_")
+        fault.name().startsWith("COMBINED_") || fault == PlantedFault.UNCONFIRMED_RESPONSE_ACCEPTED
             ? Plan.FIRST_REMOTE_SEED
             : RARE.getOrDefault(fault, 1L);
     for (long seed = first; seed < first + SEEDS_MAX; seed++) {

@@ -47,7 +47,6 @@ final class RoundTripsTest {
     ACQUIRE(1, run -> run.lease("a")::acquire),
     RELEASE(1, run -> run.held("a")::release),
     HAND_OVER(1, RoundTripsTest::handOver),
-    READ(1, run -> () -> run.client.inspector().find("job")),
     LIST(1, run -> () -> run.client.inspector().listPrefix("", "", 100)),
     WATCH(1, run -> () -> firstEvent(run)),
     READ_LOCK(1, run -> () -> run.lock().acquireReadAsync(TTL)),
@@ -81,6 +80,15 @@ final class RoundTripsTest {
     assertThat(operation.countIn(Run.slowNetwork().remote()))
         .as("round trips of a remote client")
         .isEqualTo(operation.steps);
+  }
+
+  @Test
+  void lookupTakesNoCommitAndOneRoundTrip() {
+    Function<Run, Integer> count = run -> run.count(() -> run.client.inspector().find("job"));
+
+    assertThat(count.apply(Run.slowCommits().embedded())).isZero();
+    assertThat(count.apply(Run.slowCommits().remote())).isZero();
+    assertThat(count.apply(Run.slowNetwork().remote())).isOne();
   }
 
   private static Supplier<CompletionStage<?>> handOver(Run run) {

@@ -5,11 +5,18 @@ import static io.leasehold.store.member.port.clients.Requests.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.store.core.Command;
+import io.leasehold.store.protocol.ClientProtocol;
+import io.leasehold.store.protocol.ProposeException;
+import io.leasehold.store.protocol.proto.ClientProtos.Failure;
+import io.leasehold.store.protocol.proto.ClientProtos.LookupResults;
 import io.leasehold.store.protocol.proto.ClientProtos.Read;
+import io.leasehold.store.protocol.proto.ClientProtos.Request;
 import io.leasehold.store.protocol.proto.ClientProtos.Response;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Lookups that wait together share a task of the reader thread. */
@@ -79,6 +86,61 @@ final class ClientReadsTest {
         };
 
     assertThat(runReader()).extracting(Response::hasFailure).containsExactly(false, true, false);
+  }
+
+  private static Request.Builder lookups(boolean confirm, Read.Builder query, int count) {
+    return read(
+        Read.newBuilder()
+            .setLookups(
+                Read.Lookups.newBuilder()
+                    .setConfirm(confirm)
+                    .addAllQueries(Collections.nCopies(count, query.build()))));
+  }
+
+  @Test
+  void confirmedLookupsWaitForTheConfirmationAndReportItsIndex() {
+    CompletableFuture<Long> index = new CompletableFuture<>();
+    member.confirmation = () -> index;
+    client.send(lookups(true, Read.newBuilder().setFind("a"), 2));
+    assertThat(reader).isEmpty();
+
+    index.complete(member.table.appliedIndex());
+    member.time.runDue();
+
+    LookupResults results = runReader().getFirst().getLookups();
+    assertThat(results.getResultsList()).hasSize(2).allMatch(Response::hasLeases);
+    assertThat(results.getConfirmedIndex()).isEqualTo(member.table.appliedIndex());
+  }
+
+  @Test
+  void lookupsClaimNoConfirmationUnasked() {
+    client.send(lookups(false, Read.newBuilder().setFindCheckpoint("a"), 1));
+
+    LookupResults results = runReader().getFirst().getLookups();
+
+    assertThat(results.getResultsList()).hasSize(1).allMatch(Response::hasCheckpoints);
+    assertThat(results.hasConfirmedIndex()).isFalse();
+  }
+
+  @Test
+  void failedConfirmationReadsNothing() {
+    member.confirmation =
+        () -> CompletableFuture.failedFuture(new ProposeException("no quorum", true, null));
+
+    client.send(lookups(true, Read.newBuilder().setFind("a"), 1));
+
+    assertThat(client.last().hasFailure()).isTrue();
+    assertThat(client.last().getFailure().getCode()).isEqualTo(Failure.Code.UNAVAILABLE);
+    assertThat(reader).isEmpty();
+  }
+
+  @Test
+  void lookupsIncludeNoListingAndAreLimited() {
+    client.send(lookups(false, Read.newBuilder().setPage(Read.Page.newBuilder().setLimit(1)), 1));
+    assertThat(runReader().getFirst().getFailure().getCode()).isEqualTo(Failure.Code.INVALID);
+
+    client.send(lookups(false, Read.newBuilder().setFind("a"), ClientProtocol.LOOKUPS_MAX + 1));
+    assertThat(runReader().getFirst().getFailure().getCode()).isEqualTo(Failure.Code.INVALID);
   }
 
   @Test

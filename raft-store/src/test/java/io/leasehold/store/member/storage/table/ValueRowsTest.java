@@ -11,6 +11,7 @@ import io.leasehold.store.core.StoreMemory;
 import io.leasehold.store.core.StoreState;
 import io.leasehold.store.core.StoredCheckpoint;
 import io.leasehold.store.core.Waiter;
+import io.leasehold.store.protocol.ClientProtocol;
 import io.leasehold.store.protocol.LeaseReading;
 import io.leasehold.store.protocol.codec.ClientCodec;
 import java.nio.file.Path;
@@ -108,6 +109,28 @@ final class ValueRowsTest {
           .isEqualTo(ClientCodec.toProto(6, List.of(all.get(0), all.get(1), all.get(3))));
       assertThat(reader.encodedPage(List.of("a/", "b/"), "a/plain", 9, 0))
           .isEqualTo(ClientCodec.toProto(6, all.subList(1, 3)));
+    }
+  }
+
+  @Test
+  void pageExceedsItsLimitOnlyWhileItIsSmall() {
+    List<Change> changes = new ArrayList<>();
+    changes.add(new Change.PutSession(new Session(HOLDER.session(), "n1", 1, 1, 0, 1, 0, false)));
+    for (int i = 0; i < 400; i++) {
+      changes.add(new Change.PutLease(named("short/" + i, OptionalLong.empty())));
+      changes.add(new Change.PutLease(named("long/" + i + "x".repeat(500), OptionalLong.empty())));
+    }
+    try (RocksLeaseTable table = RocksLeaseTable.open(folder)) {
+      table.write(changes, 1, 1);
+      try (TableReader reader = table.reader()) {
+        assertThat(reader.encodedPage(List.of("short/"), "", 10, 390).getLeasesCount())
+            .isEqualTo(390);
+        assertThat(reader.encodedPage(List.of("long/"), "", 380, 390).getLeasesCount())
+            .isEqualTo(380);
+        assertThat(reader.encodedPage(List.of("long/", "short/"), "", 10, 390).getSerializedSize())
+            .isBetween(
+                ClientProtocol.EXTENDED_PAGE_BYTES, ClientProtocol.EXTENDED_PAGE_BYTES + 2_000);
+      }
     }
   }
 
