@@ -52,8 +52,7 @@ final class SingletonReport {
     fields.put("started", singleton.isStarted());
     fields.put("state", singleton.state().name());
     if (singleton.statistics().scheduled()) {
-      fields.put("localState", singleton.state().name());
-      fields.put("state", record.map(JobInfo::state).orElse(JobInfo.State.UNKNOWN).name());
+      fields.put("jobState", record.map(JobInfo::state).orElse(JobInfo.State.UNKNOWN).name());
     }
     record
         .flatMap(JobInfo::pause)

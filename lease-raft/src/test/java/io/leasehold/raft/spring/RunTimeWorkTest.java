@@ -260,8 +260,8 @@ final class RunTimeWorkTest {
         .map(name -> registry.get("leasehold.singleton." + name).gauge().value())
         .containsExactly(150.0, 0.0, 0.0, 0.0, 1.0);
     assertThat(rows().getFirst())
-        .containsEntry("state", "PAUSED")
-        .containsEntry("localState", "RUNNING")
+        .containsEntry("state", "RUNNING")
+        .containsEntry("jobState", "PAUSED")
         .containsEntry("pausedBy", "ann")
         .containsEntry("nextTick", "1970-01-01T00:03:00Z");
   }
