@@ -2,6 +2,7 @@ package io.leasehold.store;
 
 import static io.leasehold.store.StoreCluster.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leasehold.store.StoreCluster.Client;
 import io.leasehold.store.config.StoreConfig;
@@ -15,15 +16,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Other local users can read neither a new data directory nor a backup, whatever the umask. */
+/** Other local users can read neither a data directory nor a backup, whatever the umask. */
 @EnabledOnOs(OS.LINUX)
 final class PrivateDataIT {
 
   @TempDir Path root;
 
   @Test
-  void newDirectoriesAndBackupsArePrivateAndExistingOnesKeepTheirMode() throws Exception {
+  void newDirectoriesAndBackupsArePrivate() throws Exception {
     Files.setAttribute(Files.createDirectory(root.resolve("existing")), "unix:mode", 0755);
     Files.setAttribute(Files.createDirectory(root.resolve("volume")), "unix:mode", 02777);
 
@@ -35,8 +38,36 @@ final class PrivateDataIT {
         .allSatisfy(name -> assertThat(mode(name)).as(name).isEqualTo("rwx------"));
     assertThat(mode("backup.zip")).isEqualTo("rw-------");
     assertThat(mode("parent")).isEqualTo("rwxrwxr-x");
-    assertThat(mode("existing")).isEqualTo("rwxr-xr-x");
+    assertThat(mode("existing")).isEqualTo("rwxr-x---");
     assertThat(List.of(mode("volume/data"), mode("volume/data/store"))).containsOnly("rwxrwx---");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"755,750", "775,770", "750,750", "700,700", "2755,2750", "2775,2775", "777,777"})
+  void startExcludesOthersUnlessTheDirectoryIsShared(String before, String after) throws Exception {
+    Path directory = Files.createDirectory(root.resolve("data"));
+    StoreConfig config = Lifecycle.config("shop", directory.toString());
+
+    for (int start = 1; start <= 2; start++) {
+      Files.setAttribute(directory, "unix:mode", Integer.parseInt(before, 8));
+      try (StoreNode node = SingleNodes.start(config)) {
+        var _ = new Client(start).open(node, LIMIT);
+        int mode = (Integer) Files.getAttribute(directory, "unix:mode") & 07777;
+        assertThat(Integer.toOctalString(mode)).as("start %d", start).isEqualTo(after);
+      }
+    }
+  }
+
+  @Test
+  void rejectedDirectoryKeepsItsMode() throws Exception {
+    Path directory = Files.createDirectory(root.resolve("other"));
+    Files.setAttribute(directory, "unix:mode", 0755);
+    Files.createFile(directory.resolve("index.html"));
+
+    assertThatThrownBy(() -> SingleNodes.start(Lifecycle.config("shop", directory.toString())))
+        .isInstanceOf(StoreStartException.class);
+
+    assertThat(mode("other")).isEqualTo("rwxr-xr-x");
   }
 
   static final class Lifecycle {

@@ -16,6 +16,10 @@ public final class PrivateFiles {
   /** Set-group-ID and group write: how Kubernetes' {@code fsGroup} marks a volume. */
   private static final int SHARED_WITH_GROUP = 02020;
 
+  private static final int MODE_BITS = 07777;
+  private static final int OTHERS = 07;
+  private static final int OTHERS_WRITE = 02;
+
   private PrivateFiles() {}
 
   /**
@@ -34,8 +38,7 @@ public final class PrivateFiles {
     try {
       if (hasModes(directory)) {
         int mode = (Integer) Files.getAttribute(parent, "unix:mode");
-        String permissions =
-            (mode & SHARED_WITH_GROUP) == SHARED_WITH_GROUP ? "rwxrwx---" : "rwx------";
+        String permissions = isSharedWithGroup(mode) ? "rwxrwx---" : "rwx------";
         Files.createDirectory(
             directory,
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)));
@@ -49,6 +52,27 @@ public final class PrivateFiles {
     }
   }
 
+  /**
+   * Denies an existing directory to users who are neither its owner nor in its group. The group
+   * keeps its access, because a member may later run as another of its users. Does nothing if the
+   * directory is shared on purpose, or if this process may not change its mode.
+   */
+  public static void excludeOthers(Path directory) throws IOException {
+    if (!hasModes(directory)) {
+      return;
+    }
+    int mode = (Integer) Files.getAttribute(directory, "unix:mode") & MODE_BITS;
+    // Changing the mode clears set-group-ID, unless this process is in the directory's group.
+    boolean isShared = (mode & OTHERS_WRITE) != 0 || isSharedWithGroup(mode);
+    if (!isShared && (mode & OTHERS) != 0) {
+      try {
+        Files.setAttribute(directory, "unix:mode", mode & ~OTHERS);
+      } catch (FileSystemException _) {
+        // Another user owns the directory, or its mount options fix all modes.
+      }
+    }
+  }
+
   /** Lets only the owner read and write a file that this process has created. */
   public static void restrict(Path file) throws IOException {
     try {
@@ -58,6 +82,10 @@ public final class PrivateFiles {
     } catch (FileSystemException _) {
       // FAT and many shares reject this, because their mount options fix all modes.
     }
+  }
+
+  private static boolean isSharedWithGroup(int mode) {
+    return (mode & SHARED_WITH_GROUP) == SHARED_WITH_GROUP;
   }
 
   private static boolean hasModes(Path path) {

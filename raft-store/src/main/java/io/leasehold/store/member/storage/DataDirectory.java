@@ -92,6 +92,9 @@ public final class DataDirectory implements AutoCloseable {
       Volume.requireSync(root);
       opening.accept(directory);
       Volume.requireSnapshots(root);
+      // Last, so that a rejected directory keeps its mode. Private subdirectories would not do,
+      // because RocksDB creates each snapshot's directory itself, directly in the root.
+      PrivateFiles.excludeOthers(root);
       return directory;
     } catch (IOException e) {
       directory.close();
