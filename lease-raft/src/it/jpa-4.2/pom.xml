@@ -12,6 +12,10 @@
   <artifactId>jpa-4.2</artifactId>
   <description>The fenced transactions of docs/spring.md, with Spring Data JPA and Flyway</description>
 
+  <properties>
+    <atomikos.version>6.0.0</atomikos.version>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.leasehold</groupId>
@@ -43,6 +47,26 @@
     <dependency>
       <groupId>org.mariadb.jdbc</groupId>
       <artifactId>mariadb-java-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- Two JTA managers: the tests use Narayana with a synchronization registry, and Atomikos without. -->
+    <dependency>
+      <groupId>com.atomikos</groupId>
+      <artifactId>transactions-jdbc</artifactId>
+      <version>${atomikos.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.atomikos</groupId>
+      <artifactId>transactions-jta</artifactId>
+      <version>${atomikos.version}</version>
+      <classifier>jakarta</classifier>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jboss.narayana.jta</groupId>
+      <artifactId>narayana-jta</artifactId>
+      <version>7.3.4.Final</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

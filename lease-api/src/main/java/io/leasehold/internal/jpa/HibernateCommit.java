@@ -1,6 +1,5 @@
 package io.leasehold.internal.jpa;
 
-import jakarta.transaction.Synchronization;
 import java.util.List;
 import java.util.Optional;
 import org.hibernate.Transaction;
@@ -41,15 +40,6 @@ record HibernateCommit(Transaction transaction) {
   }
 
   void afterFlush(Runnable task) {
-    transaction.registerSynchronization(
-        new Synchronization() {
-          @Override
-          public void beforeCompletion() {
-            task.run();
-          }
-
-          @Override
-          public void afterCompletion(int status) {}
-        });
+    transaction.registerSynchronization(new BeforeCompletion(task));
   }
 }

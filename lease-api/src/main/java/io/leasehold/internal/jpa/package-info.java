@@ -1,6 +1,7 @@
 /**
- * Checks between the flush and the commit of a JPA transaction in Spring, for fenced transactions
- * and for those of aborted tasks. Requires spring-tx, but neither spring-orm nor Hibernate.
+ * Checks between the flush and the commit of a JPA or JTA transaction in Spring, for fenced
+ * transactions and for those of aborted tasks. Requires spring-tx, but not spring-orm, Hibernate or
+ * JTA.
  */
 @NullMarked
 package io.leasehold.internal.jpa;

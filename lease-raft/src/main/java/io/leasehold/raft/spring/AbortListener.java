@@ -1,6 +1,7 @@
 package io.leasehold.raft.spring;
 
 import io.leasehold.internal.jpa.JpaCommit;
+import io.leasehold.internal.jpa.JtaCommit;
 import io.leasehold.internal.singleton.AbortWatch;
 import io.leasehold.store.logging.QueuedLogger;
 import java.util.Collections;
@@ -12,6 +13,7 @@ import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.ResourceTransactionManager;
 
 /**
@@ -36,6 +38,10 @@ final class AbortListener implements TransactionExecutionListener {
 
     Watch(AbortWatch task) {
       this.task = task;
+    }
+
+    void requireNoAbort() {
+      require(task::requireNoAbort);
     }
 
     void require(Runnable step) {
@@ -72,8 +78,10 @@ final class AbortListener implements TransactionExecutionListener {
       JpaCommit.of(status, resources.getResourceFactory())
           .ifPresent(jpa -> {
             watch.require(jpa::flushEarly);
-            jpa.afterFlush(() -> watch.require(watch.task::requireNoAbort));
+            jpa.afterFlush(watch::requireNoAbort);
           });
+    } else if (manager instanceof JtaTransactionManager jta) {
+      JtaCommit.beforeCompletion(jta, watch::requireNoAbort);
     }
   }
 

@@ -41,6 +41,8 @@ import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.UnexpectedRollbackException;
+import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -52,6 +54,8 @@ final class CancelledFlushIT {
       LeaseSettings.of("deposits", "n1", Duration.ofMinutes(2));
   private static final String BLOCKED =
       "select pid from pg_stat_activity where wait_event_type = 'Lock'";
+  private static final String IN_TRANSACTION =
+      "select pid from pg_stat_activity where state like 'idle in transaction%'";
   private static final long OTHER_SESSIONS_BALANCE = 100;
 
   @AutoClose private static Postgres database;
@@ -68,7 +72,9 @@ final class CancelledFlushIT {
     JDBC,
     JPA,
     HIBERNATE,
-    OTHER_PROVIDER
+    OTHER_PROVIDER,
+    NARAYANA,
+    ATOMIKOS
   }
 
   enum Event {
@@ -101,10 +107,14 @@ final class CancelledFlushIT {
   }
 
   @AfterEach
-  void noConnectionLeaked() {
+  void noConnectionLeaked() throws SQLException {
     try (var ended = application) {
-      var pool = ended.getBean(HikariDataSource.class).getHikariPoolMXBean();
-      assertThat(pool.getActiveConnections()).isZero();
+      if (ended.getBean(PlatformTransactionManager.class) instanceof JtaTransactionManager) {
+        assertThat(database.numbers(IN_TRANSACTION)).isEmpty();
+      } else {
+        var pool = ended.getBean(HikariDataSource.class).getHikariPoolMXBean();
+        assertThat(pool.getActiveConnections()).isZero();
+      }
     }
   }
 
@@ -137,7 +147,7 @@ final class CancelledFlushIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"JPA", "OTHER_PROVIDER"})
+  @EnumSource(names = {"JPA", "OTHER_PROVIDER", "NARAYANA", "ATOMIKOS"})
   void laterTransactionOfTheAbortedTaskCommits(Manager manager) throws Exception {
     start(manager);
     Runnable work =
@@ -165,6 +175,30 @@ final class CancelledFlushIT {
         blockedDuring(Event.NONE, () -> bank.inTransaction(() -> entities.persist(duplicate)));
 
     assertThat(failure).containsInstanceOf(DataIntegrityViolationException.class);
+  }
+
+  /** JTA rejects a synchronization for such a transaction. */
+  @ParameterizedTest
+  @EnumSource(names = {"NARAYANA", "ATOMIKOS"})
+  void jtaTransactionThatIsMarkedForRollbackKeepsItsException(Manager manager) throws Exception {
+    start(manager);
+    Runnable marked =
+        () ->
+            bank.inTransaction(() -> {
+              Runnable failing =
+                  () -> {
+                    throw new ArithmeticException("planned");
+                  };
+              assertThat(catchThrowable(() -> bank.inTransaction(failing))).hasMessage("planned");
+            });
+    Runnable work =
+        () -> {
+          deposit();
+          marked.run();
+        };
+
+    assertThat(blockedDuring(Event.NONE, work))
+        .containsInstanceOf(UnexpectedRollbackException.class);
   }
 
   /** A second flush would repeat the update of an entity that is always dirty. */
@@ -201,6 +235,8 @@ final class CancelledFlushIT {
           case JDBC, JPA -> builder.run();
           case HIBERNATE -> builder.sources(Hibernate.class).run();
           case OTHER_PROVIDER -> builder.sources(OtherProvider.class).run();
+          case NARAYANA -> builder.sources(JtaManagers.Narayana.class).run();
+          case ATOMIKOS -> builder.sources(JtaManagers.Atomikos.class).run();
         };
     bank = application.getBean(Bank.class);
   }

@@ -8,6 +8,8 @@ import java.util.Objects;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.hibernate.SessionFactory;
+import org.hibernate.cfg.TransactionSettings;
+import org.hibernate.engine.transaction.jta.platform.internal.NoJtaPlatform;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.target.SingletonTargetSource;
@@ -28,6 +30,8 @@ final class Persistence {
     factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
     factory.setPackagesToScan(Account.class.getPackageName());
     factory.setJpaPropertyMap(properties);
+    // Hibernate would find and start a JTA manager of the class path.
+    factory.getJpaPropertyMap().put(TransactionSettings.JTA_PLATFORM, NoJtaPlatform.INSTANCE);
     factory.afterPropertiesSet();
     return Objects.requireNonNull(factory.getObject());
   }
