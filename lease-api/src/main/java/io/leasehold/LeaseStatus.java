@@ -10,7 +10,8 @@ import java.time.Duration;
  * @param node the holder's process
  * @param fencingToken the grant's token
  * @param ttl the grant's TTL
- * @param remaining the time until expiry unless renewed, by the store's replicated clock
+ * @param remaining the time until expiry unless renewed, by the store's clock, which stalls without
+ *     a leader
  * @param waiters the number of queued waiters
  * @param revoked whether the lease is revoked and awaits the holder's acknowledgement
  * @param value the grant's {@linkplain LeaseSettings#withValue value}; empty if it has none

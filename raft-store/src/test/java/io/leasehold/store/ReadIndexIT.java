@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leasehold.store.StoreCluster.Client;
+import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.member.StoreNode;
 import io.leasehold.store.protocol.LeaseReading;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +71,22 @@ final class ReadIndexIT {
       assertThat(leader.confirmRead())
           .failsWithin(LIMIT)
           .withThrowableOfType(ExecutionException.class);
+    }
+  }
+
+  @Test
+  void noReadIsConfirmedWhileADigestWaitsForItsBarrier() {
+    try (StoreCluster cluster = StoreCluster.start(root)) {
+      StoreNode leader = cluster.leader();
+      Client holder = new Client(1);
+      holder.open(leader, TTL);
+      CompletionStage<TableDigest> digest = leader.digestAt(leader.appliedIndex() + 1);
+
+      assertThat(leader.confirmRead()).isCompletedExceptionally();
+
+      holder.call(leader, Placeholders.BARRIER);
+      assertThat(digest).succeedsWithin(LIMIT);
+      assertThat(find(leader, "lease")).isEmpty();
     }
   }
 

@@ -23,27 +23,38 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Isolated
 final class ChaosPlantedFaultsIT {
 
-  private static final Path CORE = Path.of("../raft-store/src/main/java/io/leasehold/store/core");
+  private static final Path STORE = Path.of("../raft-store/src/main/java/io/leasehold/store");
 
   /** A former holder's save needs a race with the end of its grant, which a run may lack. */
   private static final int SEEDS_MAX = 6;
 
   @TempDir private Path directory;
 
-  /** The simulation's planted faults of the same names. */
+  /** Each with the rule that it must violate. */
   enum PlantedFault {
     CHECKPOINT_SAVED_BY_A_FORMER_HOLDER(
-        "CheckpointRules", "lease -> lease.isValidFor(session, token)", "lease -> true"),
+        "S27",
+        "core/CheckpointRules",
+        "lease -> lease.isValidFor(session, token)",
+        "lease -> true"),
     CHECKPOINT_LOST_WITH_ITS_GRANT(
-        "Grants",
+        "S27",
+        "core/Grants",
         "emit(how, byOwnCommand);",
-        "emit(how, byOwnCommand); transaction.removeCheckpoint(lease.name());");
+        "emit(how, byOwnCommand); transaction.removeCheckpoint(lease.name());"),
+    READ_WITHOUT_A_CONFIRMATION(
+        "S24",
+        "member/ratis/ReadIndex",
+        "group.askLeader(group.term())",
+        "CompletableFuture.completedFuture(new Commit(0, 0, 0))");
 
+    private final String rule;
     private final String file;
     private final String original;
     private final String replacement;
 
-    PlantedFault(String type, String original, String replacement) {
+    PlantedFault(String rule, String type, String original, String replacement) {
+      this.rule = rule;
       this.file = type + ".java";
       this.original = original;
       this.replacement = replacement;
@@ -52,7 +63,7 @@ final class ChaosPlantedFaultsIT {
 
   @ParameterizedTest
   @EnumSource
-  void runFailsOnTheRuleForCheckpoints(PlantedFault fault) throws Exception {
+  void runFailsOnTheExpectedRule(PlantedFault fault) throws Exception {
     String patched = compile(fault, Program.CLASS_PATH) + File.pathSeparator + Program.CLASS_PATH;
     Program.Result run = chaos(patched, 1);
     for (int seed = 2; run.exitCode() == 0 && seed <= SEEDS_MAX; seed++) {
@@ -61,8 +72,8 @@ final class ChaosPlantedFaultsIT {
 
     assertThat(run.exitCode()).as(run.output()).isEqualTo(1);
     assertThat(run.output())
-        .containsPattern("(?m)^S27 .* FAILED ")
-        .contains("This compressed history reproduces S27");
+        .containsPattern("(?m)^" + fault.rule + " .* FAILED ")
+        .contains("This compressed history reproduces " + fault.rule);
   }
 
   private Program.Result chaos(String classPath, int seed) throws IOException {
@@ -73,9 +84,9 @@ final class ChaosPlantedFaultsIT {
   }
 
   private Path compile(PlantedFault fault, String classPath) throws IOException {
-    String source = Files.readString(CORE.resolve(fault.file));
+    String source = Files.readString(STORE.resolve(fault.file));
     assertThat(source).containsOnlyOnce(fault.original);
-    Path file = directory.resolve(fault.file);
+    Path file = directory.resolve(Path.of(fault.file).getFileName());
     Files.writeString(file, source.replace(fault.original, fault.replacement));
     Path classes = directory.resolve("classes");
     String[] arguments = {"-proc:none", "-cp", classPath, "-d", "" + classes, "" + file};

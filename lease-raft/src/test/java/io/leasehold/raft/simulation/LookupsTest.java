@@ -6,6 +6,7 @@ import io.leasehold.Lease;
 import io.leasehold.LeaseSettings;
 import io.leasehold.LeaseStatus;
 import io.leasehold.raft.internal.lease.ClientDriver;
+import io.leasehold.store.core.SessionId;
 import io.leasehold.store.protocol.ClientProtocol;
 import io.leasehold.store.protocol.proto.ClientProtos.Response;
 import java.time.Duration;
@@ -93,10 +94,48 @@ final class LookupsTest {
   }
 
   @Test
-  void lookupsTakeBarriersAfterAFailedConfirmationAndThenReturnToConfirmations() {
+  void lookupWithoutAResponseFailsAtTheRequestTimeout() {
+    group.members().forEach(member -> network.cut(member, "c1"));
+
+    var found = findAll(2, "job-");
+    world.advance(ClientDriver.Options.DEFAULT.requestTimeout().plus(MOMENT));
+
+    assertThat(found).allSatisfy(it -> assertThat(it).isCompletedExceptionally());
+  }
+
+  @Test
+  void closeEndsTheLookupsThatAwaitAConfirmation() {
+    SimulatedReplica leader = group.replica(group.leader().orElseThrow());
+    SimulatedProcess process = leader.process();
+    ClientDriver member =
+        new ClientDriver(
+            new SimulatedStore(group, leader),
+            process,
+            process,
+            process,
+            () -> new SessionId(1, 1),
+            ClientDriver.Options.DEFAULT);
+    world.advance(MOMENT);
+    holdMessagesBetweenMembers();
+    var found = List.of(member.inspector().find("a"), member.inspector().find("b"));
+    world.advance(MOMENT);
+    assertThat(found).allSatisfy(it -> assertThat(it).isNotDone());
+
+    var _ = member.close();
+    world.advance(MOMENT);
+
+    assertThat(found).allSatisfy(it -> assertThat(it).isCompletedExceptionally());
+  }
+
+  private void holdMessagesBetweenMembers() {
     for (String from : group.members()) {
       group.members().stream().filter(to -> !to.equals(from)).forEach(to -> network.hold(from, to));
     }
+  }
+
+  @Test
+  void lookupsTakeBarriersAfterAFailedConfirmationAndThenReturnToConfirmations() {
+    holdMessagesBetweenMembers();
     var first = findAll(2, "job-");
     world.advance(Duration.ofMillis(450));
     assertThat(responses).noneMatch(it -> it.getLookups().hasConfirmedIndex());

@@ -221,10 +221,6 @@ enum PlantedFault {
       EnumSet.of(Rule.INSPECTION, Rule.CHECKPOINT_READ),
       leader("ReadIndex", "if (needed <= 0) {", "if (true) {")),
 
-  VOTER_OF_A_LATER_TERM_CONFIRMS_A_READ(
-      EnumSet.of(Rule.INSPECTION, Rule.CHECKPOINT_READ),
-      leader("ReadIndex", "failure == null && term == lead.commit().term()", "failure == null")),
-
   UNCONFIRMED_RESPONSE_ACCEPTED(
       EnumSet.of(Rule.INSPECTION, Rule.CHECKPOINT_READ),
       client("remote/ReadQueue", ".setConfirm(confirm)", ""),

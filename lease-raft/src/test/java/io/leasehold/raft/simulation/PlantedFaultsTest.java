@@ -37,16 +37,18 @@ final class PlantedFaultsTest {
   private static final Map<PlantedFault, Long> RARE =
       Map.ofEntries(
           Map.entry(PlantedFault.LARGE_SESSION_LISTED_IN_ONE_RESPONSE, Plan.FIRST_LARGE_SEED),
-          Map.entry(PlantedFault.LARGE_SESSION_CLOSED_IN_ONE_ENTRY, Plan.FIRST_LARGE_SEED + 93),
-          Map.entry(PlantedFault.SUSPEND_FORGETS_WHAT_IS_UNDER_WAY, 3_924L),
-          Map.entry(PlantedFault.DEADLINE_FROM_THE_RETRY, 346L),
-          Map.entry(PlantedFault.LOST_HOLD_NOT_GIVEN_BACK, 332L),
+          Map.entry(PlantedFault.LARGE_SESSION_CLOSED_IN_ONE_ENTRY, Plan.FIRST_LARGE_SEED + 103),
+          Map.entry(PlantedFault.SUSPEND_FORGETS_WHAT_IS_UNDER_WAY, 4_010L),
+          Map.entry(PlantedFault.DEADLINE_FROM_THE_RETRY, 418L),
+          Map.entry(PlantedFault.LOST_HOLD_NOT_GIVEN_BACK, 336L),
           Map.entry(PlantedFault.LATE_RENEWAL_REVIVES, 165L),
-          Map.entry(PlantedFault.DEADLINE_FROM_THE_REPLY, 151L),
-          Map.entry(PlantedFault.LOSS_WAITS_FOR_THE_TIMER, 1_019L),
+          Map.entry(PlantedFault.DEADLINE_FROM_THE_REPLY, 167L),
+          Map.entry(PlantedFault.LOSS_WAITS_FOR_THE_TIMER, 1_716L),
+          Map.entry(PlantedFault.LEADER_READS_WITHOUT_A_QUORUM, 1_140L),
+          Map.entry(PlantedFault.UNCONFIRMED_RESPONSE_ACCEPTED, Plan.FIRST_REMOTE_SEED + 72),
           Map.entry(PlantedFault.MARGIN_REMOVED, 153L),
           Map.entry(PlantedFault.GRANT_OF_AN_EARLIER_ACQUIRE_TAKEN, 152L),
-          Map.entry(PlantedFault.SUSPEND_NOT_NOTICED, 111L),
+          Map.entry(PlantedFault.SUSPEND_NOT_NOTICED, 141L),
           Map.entry(PlantedFault.HAND_OVER_TO_A_DEAD_WAITER, 185L),
           Map.entry(PlantedFault.LATE_GRANT_BELIEVED, 49L));
 
@@ -75,7 +77,7 @@ final class PlantedFaultsTest {
     FaultyBuild build = FaultyBuild.with(fault.name(), fault.patches());
     long steps = 0;
     long first =
-        fault.name().startsWith("COMBINED_") || fault == PlantedFault.UNCONFIRMED_RESPONSE_ACCEPTED
+        fault.name().startsWith("COMBINED_")
             ? Plan.FIRST_REMOTE_SEED
             : RARE.getOrDefault(fault, 1L);
     for (long seed = first; seed < first + SEEDS_MAX; seed++) {

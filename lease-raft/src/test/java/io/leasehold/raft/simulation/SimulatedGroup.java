@@ -314,7 +314,7 @@ public final class SimulatedGroup {
 
   /** Makes a member the leader. */
   void elect(String node) {
-    long keep = world.random().nextLong(log.committed(), log.size() + 1);
+    long keep = world.random().nextLong(log.committed(), log.sizeOn(node) + 1);
     if (log.size() > keep) {
       world.count(Occurrence.UNCOMMITTED_DROPPED);
     }

@@ -17,6 +17,7 @@ final class SimulatedLog {
 
   private final List<LogEntry> entries = new ArrayList<>();
   private long committed;
+  private long shared;
   private long term;
   private Optional<String> leader = Optional.empty();
 
@@ -69,6 +70,16 @@ final class SimulatedLog {
     return OptionalLong.of(size());
   }
 
+  /** Notes that the entries so far may have reached a follower. */
+  void share() {
+    shared = size();
+  }
+
+  /** Returns the longest log that a member can have. */
+  long sizeOn(String node) {
+    return leader.filter(node::equals).isPresent() ? size() : Math.clamp(shared, committed, size());
+  }
+
   /** Commits all entries up to an index, unless the given term is stale. */
   void commit(long index, long inTerm) {
     if (inTerm == term && index <= size()) {
@@ -89,6 +100,7 @@ final class SimulatedLog {
    */
   long elect(String node, long keep) {
     entries.subList(Math.toIntExact(Math.max(keep, committed)), entries.size()).clear();
+    shared = size();
     term++;
     leader = Optional.of(node);
     Entry first = new Entry(size() + 1, term, 0, 0, 0);

@@ -216,6 +216,11 @@ final class SimulatedReplica {
   private void commitSoon() {
     long term = leadsInTerm;
     long index = group.log().size();
+    if (group.log().isLedBy(node, term)
+        && group.members().stream()
+            .anyMatch(to -> !to.equals(node) && group.network().passes(node, to))) {
+      group.log().share();
+    }
     group.world().after(group.roundTripNanos(), () -> process.run(() -> commit(term, index)));
   }
 

@@ -24,7 +24,7 @@ public final class Digests {
     /** Requests each replica's digest at an index, or at a later one if it is already past it. */
     List<CompletableFuture<DigestView>> digestsAt(long index);
 
-    /** Reads a lease, which appends a log entry. Ignores a failure. */
+    /** Reads a lease, which appends a log entry while a digest waits for one. Ignores a failure. */
     void read(String lease);
   }
 

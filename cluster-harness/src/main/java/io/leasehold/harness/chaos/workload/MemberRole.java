@@ -89,8 +89,8 @@ final class MemberRole implements Role {
 
   /**
    * Returns, without blocking, whether this node's addition is committed. A node counts as a member
-   * earlier, once it has received the joint configuration. Reads go through the log, so one
-   * completed read proves that the joint configuration is committed, and a second read proves it
+   * earlier, once it has received the joint configuration. Listings go through the log, so one
+   * completed listing proves that the joint configuration is committed, and a second one proves it
    * for the final configuration.
    */
   private boolean isAdditionCommitted() {
@@ -98,8 +98,8 @@ final class MemberRole implements Role {
       committed =
           leases
               .inspector()
-              .find(id)
-              .thenCompose(_ -> leases.inspector().find(id))
+              .listPrefix(id, "", 1)
+              .thenCompose(_ -> leases.inspector().listPrefix(id, "", 1))
               .handle((_, failure) -> failure == null)
               .toCompletableFuture();
     }

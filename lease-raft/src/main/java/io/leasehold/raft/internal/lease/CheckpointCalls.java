@@ -68,9 +68,7 @@ final class CheckpointCalls {
   CompletionStage<Optional<SavedCheckpoint>> find(String name) {
     return runtime.relay(
         admin
-            .lookUp(
-                () -> admin.barrierAfterChanges(READ, name),
-                barrier -> read(barrier, view -> view.findCheckpoint(name)))
+            .lookUp(READ, name, barrier -> read(barrier, view -> view.findCheckpoint(name)))
             .thenApply(rows -> rows.stream().findFirst()),
         CheckpointCalls::leaseException);
   }

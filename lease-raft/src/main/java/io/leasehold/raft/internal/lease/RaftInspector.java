@@ -130,8 +130,7 @@ final class RaftInspector implements LeaseInspector, AcquireAndList, RemoteQueue
         client
             .admin()
             .lookUp(
-                () -> client.admin().barrier(READ),
-                barrier -> read(barrier, view -> view.find(name), Stream::findFirst)));
+                READ, null, barrier -> read(barrier, view -> view.find(name), Stream::findFirst)));
   }
 
   @Override

@@ -202,7 +202,7 @@ final class ReadQueue {
       for (int i = 0; i < queries.size(); i++) {
         Response own = response.hasLookups() ? response.getLookups().getResults(i) : response;
         for (PendingRead<?> read : queries.get(i)) {
-          read.onResponse(this, own);
+          read.onResponse(this, own, response.getLookups().getConfirmedIndex());
         }
       }
       queries.forEach(equal -> count(equal.getFirst(), -1));
@@ -301,13 +301,16 @@ final class ReadQueue {
       }
     }
 
-    private void onResponse(Sent sent, Response response) {
+    /** A confirmed index may be that of an entry without a batch, which the table's index omits. */
+    private void onResponse(Sent sent, Response response, long confirmedIndex) {
       MemberStream member = sent.member;
       boolean early = sent.early;
       if (!response.hasFailure()) {
         T value = decode.apply(response);
         long readIndex =
-            Math.max(response.getLeases().getIndex(), response.getCheckpoints().getIndex());
+            Math.max(
+                confirmedIndex,
+                Math.max(response.getLeases().getIndex(), response.getCheckpoints().getIndex()));
         subscriptions.observed(readIndex);
         var _ =
             barrierIndex.thenAccept(index -> {

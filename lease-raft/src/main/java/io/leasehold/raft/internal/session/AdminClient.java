@@ -9,10 +9,10 @@ import io.leasehold.raft.internal.transport.Transport;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Placeholders;
 import io.leasehold.time.Timer;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the requests that belong to no lease handle: reads and revocations. Thread-safe. */
@@ -30,7 +30,8 @@ public final class AdminClient {
     this.session = session;
     this.transport = transport;
     this.config = config;
-    this.unlogged = new UnloggedReads(runtime, session, transport);
+    this.unlogged = new UnloggedReads(runtime, session, transport, config.requestTimeout());
+    session.onStop(unlogged::stop);
   }
 
   /**
@@ -47,10 +48,24 @@ public final class AdminClient {
     return request.completion;
   }
 
-  /** See {@link UnloggedReads#lookUp}. */
+  /**
+   * Runs a query of one lease or checkpoint, behind a barrier that has no log entry if possible.
+   *
+   * @param checkpoint a lease whose pending changes of its checkpoint the query must follow
+   */
   public <T> CompletableFuture<T> lookUp(
-      Supplier<Transport.Barrier> logged, Function<Transport.Barrier, CompletionStage<T>> query) {
-    return unlogged.lookUp(logged, query);
+      String what,
+      @Nullable String checkpoint,
+      Function<Transport.Barrier, CompletionStage<T>> query) {
+    long startNanos = runtime.nowNanos();
+    return unlogged.lookUp(
+        () -> {
+          Request request = new Request(Placeholders.BARRIER, what, false);
+          request.readsCheckpoint = checkpoint;
+          request.spentNanos = runtime.nowNanos() - startNanos;
+          return sendForCaller(request);
+        },
+        query);
   }
 
   /**
@@ -78,13 +93,6 @@ public final class AdminClient {
     request.limited = false;
     runtime.run(request::sendRequest);
     return request.asBarrier();
-  }
-
-  /** Like {@link #barrier}, but follows this client's pending changes of a lease's checkpoint. */
-  public Transport.Barrier barrierAfterChanges(String what, String lease) {
-    Request request = new Request(Placeholders.BARRIER, what, false);
-    request.readsCheckpoint = lease;
-    return sendForCaller(request);
   }
 
   /**
@@ -135,6 +143,7 @@ public final class AdminClient {
     private @Nullable PendingCommand call;
     private @Nullable String readsCheckpoint;
     private boolean limited = true;
+    private long spentNanos;
     private Timer.Cancellable timeout = () -> {};
 
     Request(Command command, String what, boolean hasEffect) {
@@ -148,7 +157,10 @@ public final class AdminClient {
     }
 
     void sendRequest() {
-      timeout = runtime.after(config.requestTimeout(), this::timedOut);
+      timeout =
+          runtime.after(
+              Duration.ofNanos(Math.max(0, config.requestTimeout().toNanos() - spentNanos)),
+              this::timedOut);
       send();
     }
 

@@ -64,6 +64,7 @@ public final class SessionClient
   private long answeredIndex;
   private String stopReason = "";
   private boolean closing;
+  private Runnable onStop = () -> {};
 
   /** The latest attempt to close a large session; null unless one is closing. */
   private @Nullable PendingCommand abandon;
@@ -290,6 +291,12 @@ public final class SessionClient
       sent.calls.forEach(call -> failStopped(call, true));
     }
     outbox.drain(call -> failStopped(call, false));
+    onStop.run();
+  }
+
+  /** Sets the last step of {@link #stop}. */
+  void onStop(Runnable task) {
+    onStop = task;
   }
 
   private void failStopped(PendingCommand call, boolean mayHaveBeenApplied) {

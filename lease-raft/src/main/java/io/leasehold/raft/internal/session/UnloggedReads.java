@@ -7,6 +7,7 @@ import io.leasehold.store.protocol.ProposeException;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class UnloggedReads {
 
-  /** The longest wait for a confirmation. */
+  /** The longest wait for a confirmation, or half of a shorter request timeout. */
   static final Duration PATIENCE = Duration.ofMillis(500);
 
   /** After a failed confirmation, as in an election, lookups take barriers for this long. */
@@ -41,15 +42,18 @@ final class UnloggedReads {
   private final BatchLinger linger;
   private final List<Lookup<?>> waiting = new ArrayList<>();
   private int pending;
-  private boolean confirming;
+  private @Nullable CompletableFuture<Long> confirming;
+  private boolean stopped;
   private Timer.@Nullable Cancellable lingering;
   private long pausedUntilNanos;
 
-  UnloggedReads(ClientRuntime runtime, SessionClient session, Transport transport) {
+  UnloggedReads(
+      ClientRuntime runtime, SessionClient session, Transport transport, Duration requestTimeout) {
     this.runtime = runtime;
     this.session = session;
     this.transport = transport;
-    this.patience = new Timeouts(runtime, PATIENCE);
+    this.patience =
+        new Timeouts(runtime, Collections.min(List.of(PATIENCE, requestTimeout.dividedBy(2))));
     this.linger = new BatchLinger(runtime::nowNanos);
     this.pausedUntilNanos = runtime.nowNanos();
   }
@@ -76,15 +80,28 @@ final class UnloggedReads {
     }
   }
 
+  /** Leaves all lookups to barriers, which the stopped session fails. No timer fires any more. */
+  void stop() {
+    stopped = true;
+    if (confirming != null) {
+      giveUp(confirming);
+    }
+    confirmWhenReady();
+  }
+
+  private static void giveUp(CompletableFuture<Long> index) {
+    index.completeExceptionally(new ProposeException("no confirmation", true, null));
+  }
+
   private boolean isPaused() {
-    return runtime.nowNanos() - pausedUntilNanos < 0;
+    return stopped || runtime.nowNanos() - pausedUntilNanos < 0;
   }
 
   private void confirmWhenReady() {
-    if (confirming || waiting.isEmpty()) {
+    if (confirming != null || waiting.isEmpty()) {
       return;
     }
-    if (linger.isComplete(waiting.size()) || runtime.isClosing()) {
+    if (linger.isComplete(waiting.size()) || isPaused()) {
       confirm();
     } else if (lingering == null) {
       lingering = runtime.after(Duration.ofNanos(BatchLinger.PAUSE_NANOS), this::lingered);
@@ -107,19 +124,17 @@ final class UnloggedReads {
     }
     List<Lookup<?>> lookups = List.copyOf(waiting);
     waiting.clear();
-    confirming = true;
     long sentNanos = runtime.nowNanos();
     Transport.Barrier barrier = isPaused() ? Transport.Barrier.unconfirmed() : transport.confirm();
     CompletableFuture<Long> index = barrier.index().toCompletableFuture();
-    Timer.Cancellable limit =
-        patience.start(
-            () -> index.completeExceptionally(new ProposeException("no confirmation", true, null)));
+    confirming = index;
+    Timer.Cancellable limit = patience.start(() -> giveUp(index));
     lookups.forEach(lookup -> run(lookup, barrier));
     runtime.continueWith(
         index,
         (_, failure) -> {
           limit.cancel();
-          confirming = false;
+          confirming = null;
           if (failure == null) {
             lookups.forEach(_ -> linger.callerAnswered());
           } else if (!isPaused()) {

@@ -195,7 +195,7 @@ public final class RatisSettings {
   private static void requests(RaftProperties properties) {
     // Batch sequence numbers provide exactly-once semantics, so this cache can stay small.
     RaftServerConfigKeys.RetryCache.setExpiryTime(properties, seconds(2));
-    // Reads go through the log and do not use Ratis' read path.
+    // Ratis' linearizable reads can be stale, so reads take a barrier or use ReadIndex.
     RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.DEFAULT);
     RaftServerConfigKeys.Read.setTimeout(properties, seconds(1));
     RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, false);

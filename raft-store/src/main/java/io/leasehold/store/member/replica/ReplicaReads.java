@@ -28,6 +28,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
@@ -53,6 +54,12 @@ final class ReplicaReads {
   /** The latest confirmation. Its lease time is later than the table's while the log is idle. */
   private final AtomicReference<ReadIndex.Commit> confirmed =
       new AtomicReference<>(new ReadIndex.Commit(0, 0, 0));
+
+  /**
+   * A comparison of replicas asks for digests at a future index, and then reads a lease until the
+   * log gets there. Meanwhile no read is confirmed, so that each takes a barrier.
+   */
+  private final AtomicInteger waitingDigests = new AtomicInteger();
 
   /** One at a time, because concurrent scans would take the processors from renewals. */
   private final Executor digests;
@@ -91,12 +98,18 @@ final class ReplicaReads {
 
   /** See {@link io.leasehold.store.protocol.LeaseStore#confirmRead}. */
   CompletableFuture<Long> confirm() {
+    if (waitingDigests.get() > 0) {
+      return CompletableFuture.failedFuture(
+          new ProposeException("a digest waits for log entries", true, null));
+    }
     return readIndex
         .confirm()
-        .thenCompose(commit -> {
-          confirmed.accumulateAndGet(commit, BinaryOperator.maxBy(BY_AGE));
-          return reached(commit.index(), ReadIndex.TIMEOUT).thenApply(_ -> commit.index());
-        })
+        .thenCompose(commit ->
+            reached(commit.index(), ReadIndex.TIMEOUT)
+                .thenApply(_ -> {
+                  confirmed.accumulateAndGet(commit, BinaryOperator.maxBy(BY_AGE));
+                  return commit.index();
+                }))
         .toCompletableFuture();
   }
 
@@ -112,7 +125,10 @@ final class ReplicaReads {
    */
   CompletableFuture<TableDigest> digestAt(long index) {
     Thread caller = Thread.currentThread();
-    return reached(index, config.readTimeout())
+    CompletableFuture<Void> reached = reached(index, config.readTimeout());
+    waitingDigests.incrementAndGet();
+    var _ = reached.whenComplete((_, _) -> waitingDigests.decrementAndGet());
+    return reached
         .<Optional<TableReader>>thenApply(
             _ -> Thread.currentThread().equals(caller) ? Optional.empty() : Optional.of(open()))
         .thenApplyAsync(
