@@ -8,30 +8,35 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** An application's JVM, whose jobs only record their starts. */
+/** An application's JVM, whose jobs record their starts, and then sleep. */
 final class Instance {
 
   private final Queue<Start> starts = new ConcurrentLinkedQueue<>();
   private final JobStore.Jobs jobs;
+  private final Workload workload;
 
-  private Instance(JobStore.Jobs jobs) {
+  private Instance(JobStore.Jobs jobs, Workload workload) {
     this.jobs = jobs;
+    this.workload = workload;
   }
 
-  /** Arguments: the store, its address, the instance's id, and the parent of its files. */
+  /**
+   * Arguments: the store, its address, the instance's id, the parent of its files, and the
+   * workload.
+   */
   public static void main(String[] args) throws IOException {
     Commands.haltWithParent();
     BenchLog.toFile(Path.of(args[3], args[2] + ".log"));
     Instance instance =
-        new Instance(JobStore.named(args[0]).connect(args[1], args[2], Path.of(args[3])));
+        new Instance(
+            JobStore.named(args[0]).connect(args[1], args[2], Path.of(args[3])),
+            Workload.parse(args[4]));
     Commands.serve(instance::run);
     Runtime.getRuntime().halt(0);
   }
@@ -39,9 +44,11 @@ final class Instance {
   private Object run(String[] words) {
     return switch (words[0]) {
       case "declare" -> {
-        List<String> names =
-            IntStream.range(0, Integer.parseInt(words[1])).mapToObj(i -> "job-" + i).toList();
-        jobs.start(names, Duration.parse(words[2]), this::onStart);
+        jobs.start(workload.names(), workload.period(), this::onStart);
+        yield true;
+      }
+      case "await" -> {
+        jobs.awaitStart(workload.names());
         yield true;
       }
       // Removes the starts, so that they do not count as the jobs' heap.
@@ -56,8 +63,12 @@ final class Instance {
     };
   }
 
-  private void onStart(String job, Instant tick, long token) {
+  private void onStart(String job, Instant tick, long token) throws InterruptedException {
     long due = tick.toEpochMilli();
     starts.add(new Start(job, due, token, System.currentTimeMillis() - due));
+    Duration task = workload.taskAt(due);
+    if (task.isPositive()) {
+      Thread.sleep(task);
+    }
   }
 }

@@ -24,17 +24,20 @@ public interface JobStore {
 
     /** Starts jobs that are due at each multiple of the period since 1970. */
     void start(List<String> names, Duration period, Task task);
+
+    /** Returns once each of these jobs can run on some instance. */
+    default void awaitStart(List<String> names) {}
   }
 
   /** The work of every job. */
   interface Task {
 
     /** The token is zero in a store that has none. */
-    void run(String job, Instant tick, long fencingToken);
+    void run(String job, Instant tick, long fencingToken) throws InterruptedException;
   }
 
   /** The name on the command line and in the table. */
-  String name();
+  String label();
 
   /** Runs in the coordinator, before the instances start. */
   Backend prepare(Path directory) throws IOException;
@@ -44,18 +47,13 @@ public interface JobStore {
 
   /** All stores on the class path, Leasehold first. */
   static List<JobStore> all() {
-    List<JobStore> stores =
-        new ArrayList<>(
-            List.of(
-                new LeaseholdJobs("leasehold", job -> job),
-                new LeaseholdJobs(
-                    "virtual", job -> job.threadFactory(Thread.ofVirtual().factory()))));
+    List<JobStore> stores = new ArrayList<>(List.of(LeaseholdJobs.values()));
     ServiceLoader.load(JobStore.class).forEach(stores::add);
     return stores;
   }
 
   /** Returns the store of this name. */
   static JobStore named(String name) {
-    return all().stream().filter(store -> store.name().equals(name)).findFirst().orElseThrow();
+    return all().stream().filter(store -> store.label().equals(name)).findFirst().orElseThrow();
   }
 }

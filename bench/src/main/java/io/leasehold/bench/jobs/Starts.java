@@ -22,7 +22,15 @@ record Starts(List<Start> all, int jobs) {
     return all.size() - distinct(start -> List.of(start.job(), start.tick()));
   }
 
-  /** Counts the changes of a job's token. No task fails, so each follows a lost lease. */
+  /** Returns the starts of this tick and of later ones. */
+  Starts from(long tick) {
+    return new Starts(all.stream().filter(start -> start.tick() >= tick).toList(), jobs);
+  }
+
+  /**
+   * Counts the changes of a job's token. No task fails, so once a group has spread its jobs, each
+   * follows a lost lease.
+   */
   long lostLeases() {
     return distinct(start -> List.of(start.job(), start.fencingToken())) - distinct(Start::job);
   }

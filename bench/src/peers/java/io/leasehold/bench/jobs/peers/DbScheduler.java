@@ -32,7 +32,7 @@ public final class DbScheduler implements JobStore {
       """;
 
   @Override
-  public String name() {
+  public String label() {
     return "db-scheduler";
   }
 
@@ -60,7 +60,13 @@ public final class DbScheduler implements JobStore {
 
   private static RecurringTask<Void> job(String name, Duration period, Task task) {
     return Tasks.recurring(name, new Every(period.toMillis()))
-        .execute((_, context) -> task.run(name, context.getExecution().executionTime, 0));
+        .execute((_, context) -> {
+          try {
+            task.run(name, context.getExecution().executionTime, 0);
+          } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+          }
+        });
   }
 
   private record Every(long millis) implements Schedule {
