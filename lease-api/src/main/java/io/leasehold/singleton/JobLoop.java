@@ -17,6 +17,7 @@ import io.leasehold.internal.job.JobRules.Change;
 import io.leasehold.internal.job.JobStart;
 import io.leasehold.internal.job.JobStatus;
 import io.leasehold.internal.job.PauseSwitch;
+import io.leasehold.internal.job.SpareThreads;
 import io.leasehold.internal.job.StoreCall;
 import io.leasehold.internal.job.TickSlots;
 import io.leasehold.internal.job.Timetable;
@@ -67,6 +68,7 @@ final class JobLoop implements Work {
   private TickSlots.@Nullable Slot slot;
   private @Nullable TickObserver running;
   private Timer.@Nullable Cancellable unknownRecordAlarm;
+  private @Nullable Instant announced;
   private volatile boolean futureLogged;
 
   /** Ends the loop like a task that has failed, so that the lease is released. */
@@ -221,6 +223,7 @@ final class JobLoop implements Work {
     if (saved == null || !requests.poll()) {
       return;
     }
+    owner.found(saved);
     if (saved.isEmpty() && !owner.mayCreateRecord(wake)) {
       return;
     }
@@ -300,9 +303,25 @@ final class JobLoop implements Work {
     } else if (!reviewed.record().equals(stored)) {
       save(reviewed);
     } else if (due == null) {
-      alarm.set(rules.nextReview(stored, now), now);
+      sleepUntil(rules.nextReview(stored, now), now);
       asleep = running == null && requests.isIdle();
     }
+  }
+
+  /** Wakes once before that time, to announce a tick to the spare threads. */
+  private void sleepUntil(Instant review, Instant now) {
+    if (running == null && owner.usesSpareThreads() && review.isBefore(Timetable.END)) {
+      Instant early = review.minus(SpareThreads.LEAD);
+      if (now.isBefore(early)) {
+        alarm.set(early, now);
+        return;
+      }
+      if (!review.equals(announced)) {
+        announced = review;
+        owner.host.spares.expect(review);
+      }
+    }
+    alarm.set(review, job.now()); // A thread's start takes time.
   }
 
   private boolean takeSlot(Instant tick, Instant now) {

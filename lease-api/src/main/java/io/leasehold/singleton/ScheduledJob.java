@@ -4,6 +4,7 @@ import io.leasehold.Lease;
 import io.leasehold.SavedCheckpoint;
 import io.leasehold.UpgradePendingException;
 import io.leasehold.internal.concurrent.Futures;
+import io.leasehold.internal.concurrent.ThreadContext;
 import io.leasehold.internal.job.Alarm;
 import io.leasehold.internal.job.GroupKey;
 import io.leasehold.internal.job.JobHost;
@@ -17,6 +18,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** One start of a scheduled singleton, which runs a {@link JobLoop} under each grant. */
@@ -43,7 +46,7 @@ final class ScheduledJob {
   private volatile boolean recordSeen;
   private volatile boolean lookupPending;
   private volatile boolean checkQueued;
-  private volatile boolean announced;
+  private final AtomicBoolean announced = new AtomicBoolean();
   private int rounds;
 
   /** Whether the group still lists the key; null until the current grant has asked. */
@@ -91,6 +94,13 @@ final class ScheduledJob {
     return answer.getNow(false);
   }
 
+  /** An application's own timer may be virtual, and its own thread factory gets every run. */
+  boolean usesSpareThreads() {
+    return start.plan().timer() == null
+        && parts.task() instanceof Task.Blocking task
+        && task.threads() instanceof ThreadContext.Daemons;
+  }
+
   void sawRecord() {
     recordSeen = true;
   }
@@ -108,9 +118,8 @@ final class ScheduledJob {
     if (!recordSeen && !lookupPending) {
       lookupPending = true;
       var _ =
-          CompletableFuture.completedFuture(lease)
-              .thenCompose(it -> it.checkpoint(0).readAsync())
-              .thenAccept(saved -> found(saved.map(SavedCheckpoint::text)))
+          host.lookups
+              .submit(this::lookUp)
               .whenComplete((_, failure) -> {
                 lookupPending = false;
                 if (failure != null && Futures.unwrap(failure) instanceof UpgradePendingException) {
@@ -120,12 +129,22 @@ final class ScheduledJob {
     }
   }
 
-  private void found(Optional<String> text) {
+  /** A holder's own read makes a lookup that had to wait unnecessary. */
+  private CompletionStage<Void> lookUp() {
+    return recordSeen
+            || candidacy.state() == Singleton.State.RUNNING
+            || candidacy.state() == Singleton.State.CLOSED
+        ? CompletableFuture.completedStage(null)
+        : lease.checkpoint(0).readAsync().thenAccept(this::found);
+  }
+
+  /** Receives the result of any read of the record. */
+  void found(Optional<SavedCheckpoint> saved) {
+    Optional<String> text = saved.map(SavedCheckpoint::text);
     if (text.filter(it -> it.startsWith(JobRecord.TAG)).isPresent()) {
       sawRecord();
     }
-    if (!announced && parts.key().isEmpty()) {
-      announced = true;
+    if (parts.key().isEmpty() && !announced.getAndSet(true)) {
       // On the timer, because a calendar is application code.
       var _ = start.timer().schedule(Duration.ZERO, () -> announce(text));
     }

@@ -8,7 +8,9 @@ import io.leasehold.internal.concurrent.FullHeap;
 import io.leasehold.internal.concurrent.JvmExit;
 import io.leasehold.internal.concurrent.RunningTask;
 import io.leasehold.internal.concurrent.ShutdownSafeLogger;
+import io.leasehold.internal.concurrent.ThreadContext;
 import io.leasehold.internal.job.JobPosition;
+import io.leasehold.internal.job.SpareThreads;
 import io.leasehold.internal.singleton.AbortWatch;
 import io.leasehold.internal.text.DurationText;
 import io.leasehold.time.Timer;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +54,8 @@ final class TaskRun implements SingletonContext, RunningTask, Work {
     void stuck();
   }
 
-  record Tick(Instant time, @Nullable Duration timeout, JobPosition position) {}
+  record Tick(
+      Instant time, @Nullable Duration timeout, JobPosition position, SpareThreads spares) {}
 
   private final Task task;
   private final Tenure tenure;
@@ -115,13 +119,8 @@ final class TaskRun implements SingletonContext, RunningTask, Work {
         setAlarm(tick.timeout());
       }
       switch (task) {
-        case Task.Blocking(var body, var threads, _) -> {
-          Thread thread = threads.newThread(() -> call(body));
-          if (thread == null) {
-            throw new IllegalStateException("The thread factory returned null");
-          }
-          thread.start(); // Last, because a failure releases the lease.
-        }
+        // Last, because a failure releases the lease.
+        case Task.Blocking(var body, var threads, _) -> startThread(threads, () -> call(body));
         case Task.Async(var body) -> {
           setTaskThread(Thread.currentThread());
           try {
@@ -134,6 +133,19 @@ final class TaskRun implements SingletonContext, RunningTask, Work {
     } catch (Throwable thrown) {
       stopped(thrown);
     }
+  }
+
+  private void startThread(ThreadFactory threads, Runnable call) {
+    if (tick != null
+        && threads instanceof ThreadContext.Daemons ours
+        && tick.spares().tryRun(ours.adopting(call))) {
+      return;
+    }
+    Thread thread = threads.newThread(call);
+    if (thread == null) {
+      throw new IllegalStateException("The thread factory returned null");
+    }
+    thread.start();
   }
 
   private void call(SingletonTask body) {

@@ -36,7 +36,7 @@ final class TickObserver implements TaskRun.Observer {
         new TaskRun(
             parts.task(),
             tenure,
-            new TaskRun.Tick(tick, job.plan().timeout(), position),
+            new TaskRun.Tick(tick, job.plan().timeout(), position, owner.host.spares),
             job.timer(),
             this);
     this.log = job.plan().log();

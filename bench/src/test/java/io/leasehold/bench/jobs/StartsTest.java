@@ -30,6 +30,11 @@ final class StartsTest {
     assertThat(ofTwoJobs("a,10,1,0", "b,10,2,0", "a,20,3,0", "a,30,3,0").lostLeases()).isOne();
   }
 
+  @Test
+  void moveBeforeATickIsNoLaterLoss() {
+    assertThat(ofTwoJobs("a,10,1,0", "a,20,3,0", "a,30,3,0").from(20).lostLeases()).isZero();
+  }
+
   private static Starts ofTwoJobs(String... starts) {
     return new Starts(Stream.of(starts).map(Start::parse).toList(), 2);
   }

@@ -35,7 +35,25 @@ public final class ThreadContext {
 
   /** Returns a factory of daemon threads that all have the same name. */
   public ThreadFactory daemons(String name) {
-    return task -> daemon(name, task);
+    return new Daemons(this, name);
+  }
+
+  /** Creates daemon threads with a context's class loader and one name. */
+  public record Daemons(ThreadContext context, String name) implements ThreadFactory {
+
+    @Override
+    public Thread newThread(Runnable task) {
+      return context.daemon(name, task);
+    }
+
+    /** Returns a task that first makes its thread, a new daemon, like one of this factory. */
+    public Runnable adopting(Runnable task) {
+      return () -> {
+        Thread.currentThread().setName(name);
+        Thread.currentThread().setContextClassLoader(context.loader);
+        task.run();
+      };
+    }
   }
 
   /** Starts a daemon thread, or returns false if the process is at its limit of threads. */

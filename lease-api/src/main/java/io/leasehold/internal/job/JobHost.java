@@ -15,11 +15,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state that the jobs of one provider share, so that an idle job has no thread and no periodic
- * task: the limit of ticks, the periodic check, and the logged stack traces. Thread-safe.
+ * task: the limits of ticks and lookups, the spare threads, the periodic check, and the logged
+ * stack traces. Thread-safe.
  */
 public final class JobHost {
 
+  /** For each tick that may run at once. */
+  private static final long SPARE_THREADS = 4;
+
+  private static final int SPARE_THREADS_MAX = 1_024;
+  private static final int LOOKUPS_MAX = 16;
+
   public final TickSlots slots;
+  public final SpareThreads spares;
+
+  /** For the reads that delay no tick, and would otherwise crowd out acquires and saves. */
+  public final CallLimit lookups = new CallLimit(LOOKUPS_MAX);
+
   public final SharedTraces traces = new SharedTraces();
 
   private final Map<Key, Checks> checks = new HashMap<>();
@@ -29,6 +41,7 @@ public final class JobHost {
 
   private JobHost(int ticksMax) {
     slots = new TickSlots(ticksMax);
+    spares = new SpareThreads(Math.clamp(SPARE_THREADS * ticksMax, 0, SPARE_THREADS_MAX));
   }
 
   public static JobHost of(RunningWork work) {

@@ -6,6 +6,8 @@ import io.leasehold.LeaseProvider;
 import io.leasehold.SavedCheckpoint;
 import io.leasehold.Subscription;
 import io.leasehold.internal.concurrent.Futures;
+import io.leasehold.internal.provider.DenialObserver;
+import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -33,7 +35,11 @@ public final class JobRequests {
   private @Nullable PauseSwitch pause;
   private @Nullable Subscription watch;
   private @Nullable SavedCheckpoint stored;
-  private volatile boolean stale = true;
+
+  /** Causes the first read if the watch stays silent; null before the first poll. */
+  private Timer.@Nullable Cancellable firstRead;
+
+  private volatile boolean stale;
   private volatile boolean unavailable;
   private boolean known;
   private long deletedToken;
@@ -46,7 +52,16 @@ public final class JobRequests {
 
   /** Continues any read, and returns whether the first one has ended. */
   public boolean poll() {
+    if (firstRead == null) {
+      firstRead = job.timer().schedule(job.settings().renewalInterval(), this::reread);
+      try {
+        watch = openWatch();
+      } catch (RuntimeException reportedByTheRead) {
+        stale = true;
+      }
+    }
     if (reading == null && stale) {
+      firstRead.cancel();
       reading = new StoreCall<>(job, "read an operator's request", this::read, wake);
     }
     Read result = reading == null ? null : reading.poll();
@@ -55,13 +70,22 @@ public final class JobRequests {
       pause = result.pause().flatMap(PauseSwitch::parse).orElse(null);
       known = true;
       if (watch == null && !unavailable) {
-        watch = job.provider().inspector().watch(leaseName(), this::changed);
+        watch = openWatch();
       }
       reading = null;
       job.status().record().ifPresent(job.status()::recorded);
       wake.run(); // The request may have changed again.
     }
     return known;
+  }
+
+  /**
+   * The watch's first event causes the first read. That read is linearizable and follows the
+   * subscription, so the watch itself may begin with an older state.
+   */
+  private Subscription openWatch() {
+    var observer = new DenialObserver(this::changed, _ -> {}, _ -> reread());
+    return job.provider().inspector().watch(leaseName(), observer);
   }
 
   private String leaseName() {
@@ -91,9 +115,13 @@ public final class JobRequests {
 
   private void changed(LeaseEvent event) {
     if (event.kind() != LeaseEvent.Kind.GRANTED) {
-      stale = true;
-      wake.run();
+      reread();
     }
+  }
+
+  private void reread() {
+    stale = true;
+    wake.run();
   }
 
   /** Without a switch, a record keeps its pause. */
@@ -134,6 +162,9 @@ public final class JobRequests {
   }
 
   public void close() {
+    if (firstRead != null) {
+      firstRead.cancel();
+    }
     if (reading != null) {
       reading.cancel();
     }
