@@ -30,6 +30,8 @@ record Part(String name, String command, int maxExitCode) {
           "plain-3000",
           "jobs-2000",
           "jobs-10000",
+          "jobs-start",
+          "https-holders",
           "rollout",
           "sick-instance");
 
@@ -55,11 +57,17 @@ record Part(String name, String command, int maxExitCode) {
               "--tls --clients 400 --scenarios kill --member-cpu 0.3 --jvm-option=-XX:TieredStopAtLevel=1"),
           fleet("plain-3000", "--clients 3000 --scenarios rest,kill --limit 240"),
           of("checkpoints", "faults restart"),
-          new Part("jobs-2000", "jobs --jobs 2000 --period 5s --warm-up 8", 1),
+          new Part(
+              "jobs-2000",
+              "jobs --jobs 2000 --period 2s --warm-up 8 --stores leasehold,db-scheduler",
+              1),
           new Part(
               "jobs-10000",
-              "jobs --jobs 10000 --period 15s --warm-up 3 --stores leasehold,db-scheduler",
+              "jobs --jobs 10000 --period 7s --warm-up 6 --stores leasehold,db-scheduler",
               1),
+          new Part(
+              "jobs-start", "jobs --jobs 10000 --ticks 0 --rounds 2 --stores single,leasehold", 1),
+          new Part("https-holders", "http-fleet --rows https", 1),
           of("rollout", "faults rollout"),
           of("sick-instance", "faults sick --rounds 3"),
           new Part("http-two-connections", "http-fleet", 1),
@@ -75,7 +83,9 @@ record Part(String name, String command, int maxExitCode) {
 
   /** Whether an earlier build can run in the same rounds. */
   boolean pairsBuilds() {
-    return command.equals("features") || command.startsWith("compare ");
+    return command.equals("features")
+        || command.startsWith("compare ")
+        || name.equals("jobs-start");
   }
 
   boolean isDefault() {

@@ -32,6 +32,8 @@ final class SelectionTest {
             "plain-3000",
             "jobs-2000",
             "jobs-10000",
+            "jobs-start",
+            "https-holders",
             "rollout",
             "sick-instance");
   }

@@ -20,9 +20,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JobHost {
 
-  /** For each tick that may run at once. */
-  private static final long SPARE_THREADS = 4;
-
   private static final int SPARE_THREADS_MAX = 1_024;
   private static final int LOOKUPS_MAX = 16;
 
@@ -41,7 +38,8 @@ public final class JobHost {
 
   private JobHost(int ticksMax) {
     slots = new TickSlots(ticksMax);
-    spares = new SpareThreads(Math.clamp(SPARE_THREADS * ticksMax, 0, SPARE_THREADS_MAX));
+    // No more than the ticks may take anyway, because the process may have a limit of threads.
+    spares = new SpareThreads(Math.min(ticksMax, SPARE_THREADS_MAX));
   }
 
   public static JobHost of(RunningWork work) {
