@@ -9,6 +9,7 @@ import io.leasehold.Subscription;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -39,7 +40,8 @@ final class JobStartReadsTest extends JobTestBase {
         "Checkpoint.readAsync",
         original -> {
           pending.add(new CompletableFuture<>());
-          return pending.getLast().thenCompose(_ -> original.get().thenApply(Function.identity()));
+          CompletionStage<Boolean> turn = pending.getLast();
+          return turn.thenCompose(_ -> original.get().thenApply(Function.identity()));
         });
     startJobs(600);
 

@@ -38,7 +38,7 @@ public final class JobHost {
 
   private JobHost(int ticksMax) {
     slots = new TickSlots(ticksMax);
-    // No more than the ticks may take anyway, because the process may have a limit of threads.
+    // These come on top of the running ticks, and the process may have a limit of threads.
     spares = new SpareThreads(Math.min(ticksMax, SPARE_THREADS_MAX));
   }
 

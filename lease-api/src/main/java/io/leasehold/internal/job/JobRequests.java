@@ -84,7 +84,7 @@ public final class JobRequests {
    * subscription, so the watch itself may begin with an older state.
    */
   private Subscription openWatch() {
-    var observer = new DenialObserver(this::changed, _ -> {}, _ -> reread());
+    var observer = new DenialObserver(this::changed, _ -> reread(), _ -> reread());
     return job.provider().inspector().watch(leaseName(), observer);
   }
 

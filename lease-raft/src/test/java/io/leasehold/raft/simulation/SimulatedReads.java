@@ -6,7 +6,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Runs a member's real {@link ReadIndex} over the simulated network. */
 final class SimulatedReads implements ReadIndex.Group {
@@ -68,35 +70,24 @@ final class SimulatedReads implements ReadIndex.Group {
   private <T> CompletionStage<T> ask(
       String to, Function<SimulatedReplica, CompletionStage<T>> request) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    group
-        .network()
-        .send(
-            replica.node(),
-            to,
-            () ->
-                group.inProcess(
-                    to,
-                    other -> {
-                      var _ =
-                          request
-                              .apply(other)
-                              .whenComplete((value, failure) ->
-                                  group
-                                      .network()
-                                      .send(
-                                          to,
-                                          replica.node(),
-                                          () ->
-                                              replica
-                                                  .process()
-                                                  .run(() -> {
-                                                    var unused =
-                                                        failure == null
-                                                            ? result.complete(value)
-                                                            : result.completeExceptionally(failure);
-                                                  })));
-                    }));
+    Consumer<SimulatedReplica> handler =
+        other -> {
+          var _ =
+              request
+                  .apply(other)
+                  .whenComplete((value, failure) -> respond(to, result, value, failure));
+        };
+    group.network().send(replica.node(), to, () -> group.inProcess(to, handler));
     return result;
+  }
+
+  private <T> void respond(
+      String from, CompletableFuture<T> result, @Nullable T value, @Nullable Throwable failure) {
+    Runnable arrival =
+        failure == null
+            ? () -> result.complete(value)
+            : () -> result.completeExceptionally(failure);
+    group.network().send(from, replica.node(), () -> replica.process().run(arrival));
   }
 
   private static ProposeException failure(String why) {

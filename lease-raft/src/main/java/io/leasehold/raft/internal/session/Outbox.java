@@ -143,22 +143,7 @@ final class Outbox {
   /** Removes and returns the next commands, up to {@link #BYTES_MAX}. Drops withdrawn ones. */
   List<PendingCommand> next(int most) {
     promoteFollowers(atGate);
-    shareBarriers(most);
     return next(most, gateOpen);
-  }
-
-  /** Joins the leading barriers if they would take places in the batch from other commands. */
-  private void shareBarriers(int most) {
-    List<PendingCommand> barriers = new ArrayList<>();
-    while (size() + barriers.size() > most && !first.isEmpty() && first.element().isBarrier()) {
-      PendingCommand barrier = first.remove();
-      if (!barrier.isWithdrawn()) {
-        barriers.add(barrier);
-      }
-    }
-    if (!barriers.isEmpty()) {
-      first.addFirst(PendingCommand.sharedBy(barriers));
-    }
   }
 
   private List<PendingCommand> next(int most, boolean withChanges) {

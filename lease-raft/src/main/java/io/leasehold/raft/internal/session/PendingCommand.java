@@ -4,7 +4,6 @@ import io.leasehold.store.core.Command;
 import io.leasehold.store.core.CommandKind;
 import io.leasehold.store.core.Placeholders;
 import java.util.Collection;
-import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -69,23 +68,12 @@ public final class PendingCommand {
 
   /** Whether this command may go out even while the others pause. */
   boolean passesPause() {
-    return awaited || isBarrier();
-  }
-
-  /** Returns one barrier that stands for several. */
-  static PendingCommand sharedBy(List<PendingCommand> barriers) {
-    return new PendingCommand(
-        Placeholders.BARRIER,
-        () -> barriers.forEach(PendingCommand::markSent),
-        result -> barriers.forEach(barrier -> barrier.answer(result)));
-  }
-
-  boolean isBarrier() {
-    return command.equals(Placeholders.BARRIER);
+    return awaited || command.equals(Placeholders.BARRIER);
   }
 
   static boolean areBarriers(Collection<PendingCommand> calls) {
-    return calls.isEmpty() || calls.stream().allMatch(PendingCommand::isBarrier);
+    return calls.isEmpty()
+        || calls.stream().allMatch(call -> call.command.equals(Placeholders.BARRIER));
   }
 
   boolean isWithdrawn() {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Limits;
-import io.leasehold.store.core.Placeholders;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.store.protocol.codec.BatchCodec;
 import java.util.ArrayList;
@@ -42,35 +41,6 @@ final class OutboxTest {
     assertThat(outbox.next(3)).containsExactly(release, leave, first);
     assertThat(outbox.next(3)).containsExactly(second);
     assertThat(outbox.isEmpty()).isTrue();
-  }
-
-  @Test
-  void barriersShareOnePlaceInAFullBatch() {
-    List<CommandResult> results = new ArrayList<>();
-    PendingCommand acquire = acquire(1);
-    add(acquire);
-    for (int i = 0; i < 5; i++) {
-      add(new PendingCommand(Placeholders.BARRIER, results::add));
-    }
-
-    List<PendingCommand> batch = outbox.next(2);
-    batch.getFirst().answer(new CommandResult.SessionGone());
-
-    assertThat(batch)
-        .map(PendingCommand::command)
-        .containsExactly(Placeholders.BARRIER, acquire.command());
-    assertThat(results).hasSize(5);
-    assertThat(outbox.isEmpty()).isTrue();
-  }
-
-  @Test
-  void sharedBarrierOvertakesNoRelease() {
-    PendingCommand release = call(new Command.Release("printer", 7));
-    PendingCommand later = call(Placeholders.BARRIER);
-    add(call(Placeholders.BARRIER), call(Placeholders.BARRIER), release, later);
-
-    assertThat(outbox.next(2)).hasSize(2).endsWith(release);
-    assertThat(outbox.next(2)).containsExactly(later);
   }
 
   @Test

@@ -22,6 +22,7 @@ import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -167,7 +168,7 @@ final class ReplicaReads {
 
   private TableReader open() {
     try {
-      ReadIndex.Commit latest = confirmed.get();
+      ReadIndex.Commit latest = Objects.requireNonNull(confirmed.get());
       return table.get().notBefore(latest.term(), latest.leaseTimeNanos());
     } catch (TableException e) {
       throw unreadable(e);
