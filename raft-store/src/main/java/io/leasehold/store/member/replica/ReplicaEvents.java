@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
@@ -42,6 +43,7 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
   private final WatchHub watchers;
   private final Accounts accounts;
   private final ReplicaReads reads;
+  private final Function<Message, CompletableFuture<Message>> readRequests;
   private final LeaderAnnouncer leader;
   private final GateOpener gate;
   private final Consumer<String> stop;
@@ -65,6 +67,7 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
       WatchHub watchers,
       Accounts accounts,
       ReplicaReads reads,
+      Function<Message, CompletableFuture<Message>> readRequests,
       LeaderAnnouncer leader,
       GateOpener gate,
       Consumer<String> stop) {
@@ -82,6 +85,7 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
     this.watchers = watchers;
     this.accounts = accounts;
     this.reads = reads;
+    this.readRequests = readRequests;
     this.leader = leader;
     this.gate = gate;
     this.stop = stop;
@@ -138,7 +142,7 @@ final class ReplicaEvents implements LeaseStateMachine.Listener {
 
   @Override
   public CompletableFuture<Message> confirmRead(Message request) {
-    return reads.respond(request, appenders::tellCommitOnRequest);
+    return readRequests.apply(request);
   }
 
   private boolean concerns(EntryOutcome outcome, String member) {

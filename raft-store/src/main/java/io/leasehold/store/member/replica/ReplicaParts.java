@@ -57,6 +57,7 @@ import io.leasehold.store.member.ratis.LocalServer;
 import io.leasehold.store.member.ratis.ProposalThread;
 import io.leasehold.store.member.ratis.Proposer;
 import io.leasehold.store.member.ratis.RatisSettings;
+import io.leasehold.store.member.ratis.ReadIndex;
 import io.leasehold.store.member.ratis.ReadIndexCalls;
 import io.leasehold.store.member.storage.DataDirectory;
 import io.leasehold.store.member.storage.DiskMeasure;
@@ -125,6 +126,8 @@ final class ReplicaParts {
   final Membership membership;
   final WatchHub watchers;
   final ReplicaReads reads;
+  private final ReadIndexCalls readCalls;
+  private final ReadIndex readIndex;
   private final LogAppenders appenders;
   final LeaseStateMachine stateMachine;
   final Proposer proposer;
@@ -208,14 +211,9 @@ final class ReplicaParts {
         new Proposer(node, directory.identity()::groupId, local, roster, batches, forwarded);
     this.appenders = newAppenders();
     CommitRequests commits = new CommitRequests(local::hasCommitted, proposer::queryLeader, timer);
-    this.reads =
-        new ReplicaReads(
-            config,
-            stateMachine::reader,
-            commits,
-            new ReadIndexCalls(self, local, stateMachine, proposer),
-            ticker,
-            timer);
+    this.readCalls = new ReadIndexCalls(self, local, stateMachine, proposer);
+    this.readIndex = new ReadIndex(self, readCalls, ticker, timer);
+    this.reads = new ReplicaReads(config, stateMachine::reader, commits, readIndex::confirm, timer);
     this.snapshotSchedule =
         new SnapshotSchedule(config.snapshotLogBytes(), SNAPSHOT_INTERVAL, ticker);
     this.snapshots = newSnapshotTaker();
@@ -432,6 +430,7 @@ final class ReplicaParts {
         watchers,
         accounts,
         reads,
+        request -> readCalls.respond(request, readIndex, appenders::tellCommitOnRequest),
         leader,
         gate,
         stop);

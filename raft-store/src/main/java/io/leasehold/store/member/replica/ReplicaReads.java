@@ -9,7 +9,6 @@ import io.leasehold.store.core.Claim;
 import io.leasehold.store.core.ClaimPage;
 import io.leasehold.store.core.SessionId;
 import io.leasehold.store.member.ratis.ReadIndex;
-import io.leasehold.store.member.ratis.ReadIndexCalls;
 import io.leasehold.store.member.storage.table.TableException;
 import io.leasehold.store.member.storage.table.TableReader;
 import io.leasehold.store.protocol.LeaseReading;
@@ -17,7 +16,6 @@ import io.leasehold.store.protocol.LeaseStore.Moment;
 import io.leasehold.store.protocol.LeaseStore.Reading;
 import io.leasehold.store.protocol.ProposeException;
 import io.leasehold.store.protocol.proto.ClientProtos.LeasePage;
-import io.leasehold.time.Ticker;
 import io.leasehold.time.Timer;
 import java.time.Duration;
 import java.util.Comparator;
@@ -25,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -33,9 +32,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
 import java.util.function.Supplier;
-import org.apache.ratis.protocol.Message;
 
 /** Reads of this node's own replica. Thread-safe. */
 final class ReplicaReads {
@@ -47,8 +44,7 @@ final class ReplicaReads {
   private final StoreConfig config;
   private final Supplier<TableReader> table;
   private final CommitRequests commits;
-  private final ReadIndexCalls calls;
-  private final ReadIndex readIndex;
+  private final Supplier<CompletionStage<ReadIndex.Commit>> readIndex;
   private final Timer timer;
   private final AppliedReads waiting = new AppliedReads();
 
@@ -67,16 +63,15 @@ final class ReplicaReads {
 
   /**
    * @param table opens a view of the current table
+   * @param readIndex see {@link ReadIndex#confirm}
    */
   ReplicaReads(
       StoreConfig config,
       Supplier<TableReader> table,
       CommitRequests commits,
-      ReadIndexCalls calls,
-      Ticker ticker,
+      Supplier<CompletionStage<ReadIndex.Commit>> readIndex,
       Timer timer) {
-    this.calls = calls;
-    this.readIndex = new ReadIndex(calls.self(), calls, ticker, timer);
+    this.readIndex = readIndex;
     this.config = config;
     this.table = table;
     this.commits = commits;
@@ -104,7 +99,7 @@ final class ReplicaReads {
           new ProposeException("a digest waits for log entries", true, null));
     }
     return readIndex
-        .confirm()
+        .get()
         .thenCompose(commit ->
             reached(commit.index(), ReadIndex.TIMEOUT)
                 .thenApply(_ -> {
@@ -112,11 +107,6 @@ final class ReplicaReads {
                   return commit.index();
                 }))
         .toCompletableFuture();
-  }
-
-  /** See {@link ReadIndexCalls#respond}. */
-  CompletableFuture<Message> respond(Message request, LongConsumer tellCommit) {
-    return calls.respond(request, readIndex, tellCommit);
   }
 
   /**

@@ -23,7 +23,8 @@ final class ReplicaReadsTest {
     try (RocksLeaseTable table = RocksLeaseTable.open(folder)) {
       VirtualTime time = new VirtualTime();
       CommitRequests commits = new CommitRequests(_ -> true, CompletableFuture::new, time);
-      ReplicaReads reads = new ReplicaReads(config, table::reader, commits, time);
+      ReplicaReads reads =
+          new ReplicaReads(config, table::reader, commits, CompletableFuture::new, time);
       List<CompletableFuture<Thread>> threads =
           Stream.generate(() -> reads.digestAt(5).thenApply(_ -> threadAfter(allRequested)))
               .limit(3)
