@@ -211,12 +211,21 @@ final class TwoApplicationsIT {
                         read.setCheckpointPage(Read.Page.newBuilder().setPrefix(name).setLimit(9));
                     case FOLLOW ->
                         read.setFollow(Read.Follow.newBuilder().setQueue(name + "/permits#"));
+                    case LOOKUPS ->
+                        read.setLookups(
+                            Read.Lookups.newBuilder()
+                                .addQueries(Read.newBuilder().setFind(name))
+                                .addQueries(Read.newBuilder().setFindCheckpoint(name)));
                     case ALL -> read.setAll(Read.All.getDefaultInstance());
                     case QUERY_NOT_SET -> read;
                   }));
       if (kind == Read.QueryCase.FOLLOW) {
         assertThat(response.getBodyCase()).isEqualTo(Response.BodyCase.FOLLOWED);
         assertThat(response.getFollowed()).isFalse();
+      } else if (kind == Read.QueryCase.LOOKUPS) {
+        assertThat(response.getLookups().getResultsList())
+            .map(result -> result.getFailure().getCode())
+            .containsExactly(Failure.Code.DENIED, Failure.Code.DENIED);
       } else if (kind == Read.QueryCase.ALL || kind == Read.QueryCase.QUERY_NOT_SET) {
         assertThat(response.hasFailure()).isFalse();
         assertThat(response.getLeases().getLeasesList())
