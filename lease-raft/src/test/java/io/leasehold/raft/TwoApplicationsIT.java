@@ -219,20 +219,25 @@ final class TwoApplicationsIT {
                     case ALL -> read.setAll(Read.All.getDefaultInstance());
                     case QUERY_NOT_SET -> read;
                   }));
-      if (kind == Read.QueryCase.FOLLOW) {
-        assertThat(response.getBodyCase()).isEqualTo(Response.BodyCase.FOLLOWED);
-        assertThat(response.getFollowed()).isFalse();
-      } else if (kind == Read.QueryCase.LOOKUPS) {
-        assertThat(response.getLookups().getResultsList())
-            .map(result -> result.getFailure().getCode())
-            .containsExactly(Failure.Code.DENIED, Failure.Code.DENIED);
-      } else if (kind == Read.QueryCase.ALL || kind == Read.QueryCase.QUERY_NOT_SET) {
-        assertThat(response.hasFailure()).isFalse();
-        assertThat(response.getLeases().getLeasesList())
-            .map(LeasePage.Lease::getName)
-            .doesNotContain(name);
-      } else {
-        assertThat(response.getFailure().getCode()).as("%s", kind).isEqualTo(Failure.Code.DENIED);
+      switch (kind) {
+        case FOLLOW -> {
+          assertThat(response.getBodyCase()).isEqualTo(Response.BodyCase.FOLLOWED);
+          assertThat(response.getFollowed()).isFalse();
+        }
+        case LOOKUPS ->
+            assertThat(response.getLookups().getResultsList())
+                .map(result -> result.getFailure().getCode())
+                .containsExactly(Failure.Code.DENIED, Failure.Code.DENIED);
+        case ALL, QUERY_NOT_SET -> {
+          assertThat(response.hasFailure()).isFalse();
+          assertThat(response.getLeases().getLeasesList())
+              .map(LeasePage.Lease::getName)
+              .doesNotContain(name);
+        }
+        default ->
+            assertThat(response.getFailure().getCode())
+                .as("%s", kind)
+                .isEqualTo(Failure.Code.DENIED);
       }
     }
   }

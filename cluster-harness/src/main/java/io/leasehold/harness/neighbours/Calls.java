@@ -13,6 +13,7 @@ import io.leasehold.store.core.Batch;
 import io.leasehold.store.core.Command;
 import io.leasehold.store.core.Limits;
 import io.leasehold.store.core.SessionId;
+import io.leasehold.store.protocol.ClientProtocol;
 import io.leasehold.store.protocol.codec.BatchCodec;
 import io.leasehold.store.protocol.proto.AdminProtos.AdminRequest;
 import io.leasehold.store.protocol.proto.AdminProtos.MemberAddress;
@@ -25,6 +26,7 @@ import io.leasehold.store.protocol.proto.ClientProtos.Watch;
 import io.leasehold.store.protocol.proto.SessionIdProto;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -112,6 +114,14 @@ final class Calls {
     return calls;
   }
 
+  private static Request.Builder lookups() {
+    Read find = Read.newBuilder().setFind(HELD).build();
+    Read.Lookups.Builder most =
+        Read.Lookups.newBuilder()
+            .addAllQueries(Collections.nCopies(ClientProtocol.LOOKUPS_MAX, find));
+    return read(Read.newBuilder().setLookups(most.setConfirm(true)));
+  }
+
   private static List<Call> client() {
     return List.of(
         client("hello", _ -> hello(new byte[0]), INVALID),
@@ -132,6 +142,7 @@ final class Calls {
             "checkpoints",
             _ -> read(Read.newBuilder().setCheckpointPage(Read.Page.newBuilder().setLimit(1_000)))),
         client("claims", turn -> claims(turn.sessions().id(0)), IN_SESSION),
+        client("lookups", _ -> lookups()),
         client("follow", Calls::follow),
         client("watch", turn -> Request.newBuilder().setWatch(watch(turn)), ACCUMULATES),
         client("unwatch", turn -> Request.newBuilder().setUnwatch(watch(turn))),
