@@ -66,9 +66,9 @@ public interface LeaseProvider extends AutoCloseable {
   /**
    * Registers an action that stops work before {@link #close()} ends the leases. Closing runs all
    * actions and then waits for their stages, for at most the longest TTL requested from this
-   * provider, or a recipe's TTL plus its grace if that is longer. Until then the leases are
-   * renewed, and the work can release them. If work is still running then, even those marked with
-   * {@link Lease#releaseOnClose()} are left to expire.
+   * provider. A recipe requests its TTL plus its grace. Until then the leases are renewed, and the
+   * work can release them. If work is still running then, even those marked with {@link
+   * Lease#releaseOnClose()} are left to expire.
    *
    * <p>An action that throws, or whose stage fails, is logged and counts as stopped. If the work
    * may still be running after a failure, leave the stage incomplete.

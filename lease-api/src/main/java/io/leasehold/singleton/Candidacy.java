@@ -115,11 +115,15 @@ final class Candidacy implements RunningRecipe {
     if (plan != null) {
       var _ = lease.checkpoint(0); // rejects a wrapper that does not forward it
     }
-    RunningWork all =
-        Lockable.workBehind(lease)
-            .or(() -> RunningWork.of(parts.provider()))
-            .orElseGet(RunningWork::new);
-    all.allow(parts.grace().blockingWait(parts.settings().ttl()).limit());
+    Optional<RunningWork> own =
+        Lockable.workBehind(lease).or(() -> RunningWork.of(parts.provider()));
+    Duration wait = parts.grace().blockingWait(parts.settings().ttl()).limit();
+    if (own.isEmpty() && wait.compareTo(parts.settings().ttl()) > 0) {
+      // A third-party provider's close waits for the longest TTL of its handles, even unused ones.
+      var _ = parts.provider().lease(parts.settings().withTtl(wait));
+    }
+    RunningWork all = own.orElseGet(RunningWork::new);
+    all.allow(wait);
     TimerUse use = parts.timers().get();
     untilClosed.add(use.close()::run);
     this.timer = use.timer();
