@@ -13,6 +13,7 @@ import io.leasehold.UpgradePendingException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -27,7 +28,7 @@ import java.util.function.Supplier;
 final class InterceptedStore {
 
   /** Each call, such as {@code Checkpoint.saveAsync}. */
-  final List<String> calls = new ArrayList<>();
+  final List<String> calls = Collections.synchronizedList(new ArrayList<>());
 
   /** The checkpoints that count as restored until their next save. */
   final Set<String> restored = new HashSet<>();

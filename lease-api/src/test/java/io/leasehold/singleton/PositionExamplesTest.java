@@ -6,6 +6,8 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leasehold.Checkpoint;
+import io.leasehold.LeaseProvider;
+import io.leasehold.LeaseSettings;
 import io.leasehold.SavedCheckpoint;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,10 +17,13 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the examples of checkpoints.md. Their leases use virtual time, and their tasks real threads.
@@ -43,21 +48,21 @@ final class PositionExamplesTest extends OperatedJobBase {
   }
 
   private Singleton hourlyImport(String node) {
-    return builder(node)
+    LeaseProvider leases = provider(node);
+    return Singleton.builder(leases, LeaseSettings.of(name, node, ttl))
         .timer(cluster.timer(node))
+        .clock(this::now)
         .every(Duration.ofHours(1))
         .atLeastOnce()
         .shutdownGrace(Duration.ZERO)
         .interruptOnCancel(false) // a stop waits for the current page
         .build(context -> {
-          String tick = context.tickTime() + " ";
+          var job = Jobs.of(leases).list(name).toCompletableFuture().join().getFirst();
+          String run = context.tickTime() + " " + job.lastSuccess() + " ";
           String saved = context.checkpoint().read().map(SavedCheckpoint::text).orElse("");
-          int page = saved.startsWith(tick) ? Integer.parseInt(saved.substring(tick.length())) : 0;
+          int page = saved.startsWith(run) ? Integer.parseInt(saved.substring(run.length())) : 0;
           while (context.checkAlive() && importPage(page)) { // false after the last page
-            context.checkpoint().save(tick + ++page);
-          }
-          if (context.checkAlive()) {
-            context.checkpoint().delete();
+            context.checkpoint().save(run + ++page);
           }
         });
   }
@@ -68,15 +73,14 @@ final class PositionExamplesTest extends OperatedJobBase {
   }
 
   private boolean importPage(int page) {
-    if (page == PAGES) {
-      return false;
+    if (page < PAGES) {
+      imported.add(page);
     }
-    imported.add(page);
     if (page == blockedPage) {
       blockedPage = -1;
       disturbed.join();
     }
-    return true;
+    return page < PAGES;
   }
 
   private Singleton startImport(String node) {
@@ -110,7 +114,8 @@ final class PositionExamplesTest extends OperatedJobBase {
                 .matcher(Files.readString(Path.of("../docs/checkpoints.md")))
                 .results())
         .hasSize(2)
-        .allSatisfy(code -> assertThat(source).containsIgnoringWhitespaces(code.group(1)));
+        .map(code -> code.group(1).replace("\"import\"", "name"))
+        .allSatisfy(code -> assertThat(source).containsIgnoringWhitespaces(code));
   }
 
   @Test
@@ -124,11 +129,12 @@ final class PositionExamplesTest extends OperatedJobBase {
     assertThat(forwardedAfter).containsExactly("", "id1", "id2");
   }
 
-  @Test
-  void importRepeatsNoPageAtADeploymentAndLogsNoWarning() {
-    blockedPage = 400;
+  @ParameterizedTest
+  @ValueSource(ints = {400, PAGES})
+  void importRepeatsNoPageAtADeploymentAndLogsNoWarning(int page) {
+    blockedPage = page;
     Singleton old = startImport("a");
-    advanceUntil(() -> imported.contains(400));
+    advanceUntil(() -> blockedPage < 0);
     Singleton next = startImport("b");
     var stopped = old.shutdown().toCompletableFuture();
     time.advance(ofSeconds(1));
@@ -139,7 +145,50 @@ final class PositionExamplesTest extends OperatedJobBase {
 
     assertThat(imported).isEqualTo(IntStream.range(0, PAGES).boxed().toList());
     assertThat(log.messages()).isEmpty();
-    assertThat(stored("/position")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void importRepeatsNoPageIfItsSuccessIsNotSaved(boolean crashes) {
+    ttl = ofSeconds(10);
+    blockedPage = PAGES;
+    startImport("a");
+    advanceUntil(() -> blockedPage < 0);
+    Singleton next = startImport("b");
+    AtomicBoolean savesSuccess = new AtomicBoolean();
+    store.replace(
+        "Checkpoint.saveAsync",
+        _ -> {
+          savesSuccess.set(true);
+          return new CompletableFuture<Void>().minimalCompletionStage();
+        });
+    disturbed.complete(null);
+    advanceUntil(savesSuccess::get);
+    if (crashes) {
+      cluster.crash("a");
+    } else {
+      cluster.disconnect("a");
+    }
+    store.heal();
+    awaitSuccessAndStop(next);
+
+    assertThat(imported.size()).isEqualTo(PAGES);
+  }
+
+  @Test
+  void eachRequestedRunOfTheSameTickImportsAgain() {
+    Singleton holder = startImport("a");
+    advanceUntil(() -> holder.statistics().lastSuccess().isPresent());
+    for (int runs = 2; runs <= 3; runs++) {
+      var before = holder.statistics().lastSuccess();
+      time.advance(ofSeconds(1));
+      var requested = jobs.run(name, origin).toCompletableFuture();
+      advanceUntil(requested::isDone);
+      assertThat(requested).isCompleted();
+      advanceUntil(() -> !holder.statistics().lastSuccess().equals(before));
+      assertThat(imported.size()).isEqualTo(runs * PAGES);
+    }
+    awaitSuccessAndStop(holder);
   }
 
   @Test
@@ -165,7 +214,7 @@ final class PositionExamplesTest extends OperatedJobBase {
 
   @Test
   void importIgnoresThePositionOfAnotherTick() {
-    write("/position", "1969-01-01T00:00:00Z 700");
+    write("/position", "1969-01-01T00:00:00Z Optional.empty 700");
     awaitSuccessAndStop(startImport("a"));
     assertThat(imported).hasSize(PAGES);
   }
