@@ -3,10 +3,10 @@ package io.leasehold.bench.jobs;
 import io.leasehold.bench.cluster.BenchLog;
 import io.leasehold.bench.process.Commands;
 import io.leasehold.bench.process.Memory;
+import io.leasehold.harness.process.Patience;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Queue;
@@ -63,12 +63,9 @@ final class Instance {
     };
   }
 
-  private void onStart(String job, Instant tick, long token) throws InterruptedException {
+  private void onStart(String job, Instant tick, long token) {
     long due = tick.toEpochMilli();
     starts.add(new Start(job, due, token, System.currentTimeMillis() - due));
-    Duration task = workload.taskAt(due);
-    if (task.isPositive()) {
-      Thread.sleep(task);
-    }
+    Patience.rest(workload.taskAt(due));
   }
 }
