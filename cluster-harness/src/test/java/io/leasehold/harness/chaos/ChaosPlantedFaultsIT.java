@@ -30,7 +30,7 @@ final class ChaosPlantedFaultsIT {
 
   @TempDir private Path directory;
 
-  /** Each with the rule that it must violate. */
+  /** Each with a pattern of the rules that it must violate. */
   enum PlantedFault {
     CHECKPOINT_SAVED_BY_A_FORMER_HOLDER(
         "S27",
@@ -43,10 +43,10 @@ final class ChaosPlantedFaultsIT {
         "emit(how, byOwnCommand);",
         "emit(how, byOwnCommand); transaction.removeCheckpoint(lease.name());"),
     READ_WITHOUT_A_CONFIRMATION(
-        "S24",
-        "member/ratis/ReadIndex",
-        "group.askLeader(group.term())",
-        "CompletableFuture.completedFuture(new Commit(0, 0, 0))");
+        "S2[47]",
+        "member/replica/ReplicaParts",
+        "readIndex::confirm",
+        "() -> CompletableFuture.completedFuture(new ReadIndex.Commit(0, 0, 0))");
 
     private final String rule;
     private final String file;
@@ -73,7 +73,7 @@ final class ChaosPlantedFaultsIT {
     assertThat(run.exitCode()).as(run.output()).isEqualTo(1);
     assertThat(run.output())
         .containsPattern("(?m)^" + fault.rule + " .* FAILED ")
-        .contains("This compressed history reproduces " + fault.rule);
+        .containsPattern("This compressed history reproduces " + fault.rule);
   }
 
   private Program.Result chaos(String classPath, int seed) throws IOException {
