@@ -20,6 +20,7 @@ record Part(String name, String command, int maxExitCode) {
       List.of(
           "comparison-short",
           "features",
+          "lookups",
           "new-cluster",
           "kill-loopback",
           "jmh",
@@ -42,6 +43,9 @@ record Part(String name, String command, int maxExitCode) {
               "comparison-short",
               "compare --warm-up 4m --rounds 15 --chart bench/results/comparison-short.png --rows leader-64,leader-1,spread-64,remote-64,remote-1 --stores leasehold,jgroups,zookeeper,etcd"),
           of("features", "features"),
+          of(
+              "lookups",
+              "features --features checkpoint-saves,checkpoint-reads,lookups,single-saves,single-reads,single-lookups --interfaces embedded,remote,http --stores leasehold,etcd,zookeeper --rounds 6"),
           of("new-cluster", "compare --rows first-minute --cold-rounds 2"),
           of("kill-loopback", "faults kill --rounds 8 --subjects current,etcd"),
           of("jmh", "jmh checkAlive acquireAndRelease -f 2 -wi 20 -w 2s -i 20 -r 2s"),

@@ -22,6 +22,7 @@ final class SelectionTest {
         .containsExactly(
             "comparison-short",
             "features",
+            "lookups",
             "new-cluster",
             "kill-loopback",
             "jmh",
